@@ -109,7 +109,7 @@ class ClusterViewTest {
         assertThat(page.locator("#quorum")).isEmpty();
     }
 
-    /* The test kit has no TLS and no earlier release, so the test edits the member's answer. */
+    /* The test kit has no TLS, so the test edits the member's answer. */
     @Test
     void cardsShowQuotaCertificatesAndMembersThatDoNotJudge() {
         Page page = pages.open(ETCD.cluster().leader().endpoint(), "cluster", 390,
@@ -130,7 +130,7 @@ class ClusterViewTest {
         assertThat(cards).containsText("75 % of 1.0 KiB");
         assertThat(cards).containsText("certificate for clients: 12 days left");
         assertThat(cards).containsText("CA for peers: expired");
-        assertThat(cards).containsText("not reported by this release");
+        assertThat(cards).containsText("not reported");
         assertThat(page.locator(".lead:not(.warning)")).not().containsText("All checks pass");
         screenshot(page, "cluster-certificates");
         page.unrouteAll();

@@ -30,7 +30,6 @@ import io.jangada.testkit.EtcdExtension;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -103,9 +102,9 @@ class ConsolePageTest {
         assertThat(page.evaluate("due === null")).isEqualTo(true);
     }
 
-    /* The test adds a learner and a member of an old release to the real response, as copies of a follower. */
+    /* The test adds a learner and a voter to the real response, as copies of a follower. */
     @Test
-    void fiveMembersFitALaptopWithALearnerAndAnOlderRelease() {
+    void fiveMembersFitALaptopWithALearner() {
         Page page = pages.open(leader(), "overview", 1440, ColorScheme.DARK);
         page.evaluate(
                 """
@@ -114,9 +113,10 @@ class ConsolePageTest {
                           Response.prototype.json = async function () {
                             const body = await parse.call(this), follower = body.members?.find(one => one.figures?.role === 'FOLLOWER');
                             if (follower) {
-                              body.members.push({...follower, self: false, id: 'a', name, learner: true, release: name},
-                                {...follower, self: false, id: 'b', name: 'old', release: '0.2',
-                                  figures: {...follower.figures, inside: undefined, peers: undefined, health: undefined}});
+                              body.members.push({...follower, self: false, id: 'a', name, learner: true,
+                                  figures: {...follower.figures, release: name}},
+                                {...follower, self: false, id: 'b', name: 'old',
+                                  figures: {...follower.figures, release: '0.7.0'}});
                             }
                             return body;
                           };
@@ -125,8 +125,7 @@ class ConsolePageTest {
 
         assertThat(page.locator(".member")).hasCount(5);
         assertThat(page.locator(".member").first()).containsText(SCRIPT + " learner");
-        assertThat(page.locator(".member[data-member=old]"))
-                .containsText(Pattern.compile("Jangada 0.2.*does not report its log entries"));
+        assertThat(page.locator(".member[data-member=old]")).containsText("Jangada 0.7.0");
         assertThat(page.locator(".message.live")).hasCount(5);
         assertThat(page.locator("main script")).hasCount(0);
         screenshot(page, "overview-five");

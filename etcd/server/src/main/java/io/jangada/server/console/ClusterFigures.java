@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongToIntFunction;
 
 /**
  * Collects the state of all members as JSON. For each request of the page, it asks the other members through the connections between
@@ -28,10 +27,8 @@ import java.util.function.LongToIntFunction;
  * @param own the state of this member
  * @param peers asks the other members
  * @param events the events in the cluster
- * @param stateVersions the state version of each peer; 0 if it is unknown
  */
-record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events,
-        LongToIntFunction stateVersions) {
+record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
 
     static final Duration PATIENCE = Duration.ofMillis(800);
 
@@ -74,7 +71,7 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events,
                 });
     }
 
-    /* Empty if the member does not answer. A member of an older version never does. */
+    /* Empty if the member does not answer. */
     private CompletableFuture<JsonObject> figures(long member) {
         if (member == own.member().memberId()) {
             return own.whole();
@@ -105,8 +102,6 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events,
         member.getMemberAttributes().getClientUrlsList().forEach(urls::add);
         row.add("clientUrls", urls);
         row.add("figures", figures.isEmpty() ? JsonNull.INSTANCE : figures);
-        row.addProperty("release",
-                ReleaseNames.of(figures, stateVersions.applyAsInt(member.getID())));
         if (figures.isEmpty()) {
             own.outages().json(member.getID()).ifPresent(outage -> row.add("down", outage));
         }

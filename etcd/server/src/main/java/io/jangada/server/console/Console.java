@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +52,6 @@ public final class Console {
     private volatile Supplier<JsonObject> health = JsonObject::new;
     /** The starting thread writes it once; any thread reads it. */
     private volatile Function<String, Optional<String>> clients = order -> Optional.empty();
-    /** The starting thread writes it once; any thread reads it. */
-    private volatile LongToIntFunction stateVersions = peer -> 0;
 
     /** Receives an answer. One of its methods is called, once, by any thread. */
     public interface Answer {
@@ -105,7 +102,7 @@ public final class Console {
     public void serve(AccessControl access, Peers peers) {
         MemberFigures own = figures;
         if (own != null) {
-            ClusterFigures cluster = new ClusterFigures(own, peers, events, stateVersions);
+            ClusterFigures cluster = new ClusterFigures(own, peers, events);
             LastElection election = new LastElection(own.member(), own.group(), peers);
             LongSupplier nanos = own.member()::nanos;
             serving = new Serving(access, recent(own::whole, nanos), recent(cluster::whole, nanos),
@@ -116,11 +113,6 @@ public final class Console {
     /** Adds the fields of {@code judgement} to this member's figures. It must not block. Must be called once. */
     public void showHealth(Supplier<JsonObject> judgement) {
         health = judgement;
-    }
-
-    /** Lets the console name the releases of older peers by their state versions. Must be called once, before {@link #serve}. */
-    public void showVersions(LongToIntFunction byPeer) {
-        stateVersions = byPeer;
     }
 
     /**

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects the steps of the last election from all members. A member of an earlier release does not answer. Thread-safe.
+ * Collects the steps of the last election from all members. Thread-safe.
  *
  * @param member this member
  * @param group has this member's steps

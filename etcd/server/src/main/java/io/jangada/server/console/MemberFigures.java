@@ -41,7 +41,7 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
         RaftStatus status = member.status();
         JsonObject row = new JsonObject();
         row.addProperty("id", Ids.text(member.memberId()));
-        row.addProperty("release", ReleaseNames.OWN);
+        row.addProperty("release", OwnRelease.NAME);
         row.addProperty("quorumLost", isQuorumLost());
         row.addProperty("millis", member.nanos() / NANOS_PER_MILLI);
         row.addProperty("role", status.role().name());

@@ -41,7 +41,7 @@ function card(member, cluster, before, own) {
   const head = h("h2", null, member.name, " ",
     h("span", {class: `chip${now?.role === "LEADER" ? " main" : ""}`}, roleOf(member)),
     member.self ? h("span", {class: "quiet here"}, "serves this page") : null);
-  const peer = own.peers?.find(one => one.id === member.id);
+  const peer = own.peers.find(one => one.id === member.id);
   if (!now) {
     return h("article", {class: "panel away"}, head, facts([["Health", h("span", {class: "problem"}, absence(member))], release,
       ["Network", peer?.connected ? "connected, but not responding" : peer?.failure || "not connected"]]));
@@ -59,7 +59,7 @@ function card(member, cluster, before, own) {
     ["fsync", `p50 ${time(quantile(forces, 0.5))}, p99 ${time(quantile(forces, 0.99))}`],
     ["Network", member.self ? "–" : !peer?.connected ? "not connected to this member"
       : total(peer.trips) === 0 ? "connected" : `${time(quantile(peer.trips, 0.5))} round trip`],
-    ["Data", `${number(now.keys)} keys, ${size(now.diskBytes ?? now.databaseBytes)} on disk`],
+    ["Data", `${number(now.keys)} keys, ${size(now.diskBytes)} on disk`],
     ["Quota", quotaOf(now)],
     ["Heap", `${size(now.heapBytes)} of ${size(now.heapBytesMax)}`],
     certificates && ["TLS", certificates]]));

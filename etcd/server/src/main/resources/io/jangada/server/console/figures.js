@@ -163,6 +163,6 @@ export function flows(before, now) {
     forces: times("wal"),
     forceRate: per(total(times("wal"))),
     applyRate: rate(before, now, one => one.applied),
-    sentRate: rate(before, now, one => (one.peers ?? []).reduce((all, peer) => all + peer.sent.messages, 0)),
+    sentRate: rate(before, now, one => one.peers.reduce((all, peer) => all + peer.sent.messages, 0)),
   };
 }

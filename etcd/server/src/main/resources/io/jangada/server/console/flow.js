@@ -109,9 +109,8 @@ export function flowView({about}) {
   function showLive(member, members) {
     const {figures, busy} = partFigures(member, peer => members.find(one => one.id === peer)?.name ?? peer);
     drawing.show(figures, busy);
-    fill(whose, "Inside ", h("strong", null, member.name), !member.answers
-      ? h("span", {class: "problem"}, ` – ${absence(member)}`)
-      : !member.history[0].inside && " – runs an older release, which reports fewer metrics");
+    fill(whose, "Inside ", h("strong", null, member.name),
+      !member.answers && h("span", {class: "problem"}, ` – ${absence(member)}`));
   }
 
   moved(null);

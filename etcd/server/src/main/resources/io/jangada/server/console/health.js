@@ -92,7 +92,7 @@ export function findingList() {
  */
 export function healthOf({health}) {
   if (!health) {
-    return "not reported by this release";
+    return "not reported";
   }
   return health.length === 0 ? "all checks pass"
     : h("span", {"data-level": health.some(one => one.level === "problem") ? "problem" : "warning"},

@@ -22,7 +22,7 @@ const hues = [140, 295, 185, 250];
  * @returns {Scale}
  */
 export function scaleOf(members) {
-  const logs = members.flatMap(member => member.history.at(0)?.inside?.log ?? []);
+  const logs = members.flatMap(member => member.history.at(0)?.inside.log ?? []);
   const last = Math.max(0, ...logs.map(log => log.last));
   const entries = Math.ceil((last - Math.min(last, ...logs.map(log => log.applied)) + 1) / (cells - 1));
   return {before: Math.max(0, Math.ceil(last / entries) - cells) * entries, entries};
@@ -62,13 +62,12 @@ function replication({state, match, next, inflight, paused}) {
  * @param {Scale} scale
  */
 export function liveLog(member, leader, scale) {
-  const now = member.history.at(0), log = now?.inside?.log;
+  const now = member.history.at(0), log = now?.inside.log;
   const progress = leader === member ? undefined : leader?.history[0].progress?.[member.id];
   const marks = {last: log?.last ?? now?.last, committed: log?.committed ?? now?.commit, applied: log?.applied ?? now?.applied};
   return [
     h("div", {class: "entries"}, Array.from({length: cells}, (ignored, at) => log ? cell(log, scale, at) : h("span", {class: "entry none"}))),
     h("div", {class: "marks"}, Object.entries(marks).map(([name, index]) => h("span", null, `${name} `, h("b", null, number(index))))),
-    now && !log && h("div", {class: "quiet"}, "This member runs an older release, which does not report its log entries."),
     now && member.answers && h("div", {class: "quiet"}, "fsync ", time(median(member, one => one.times.wal) ?? quantile(now.times.wal, 0.5)),
       now.health?.length ? [" · ", h("a", {href: "#cluster"}, healthOf(now))] : null),
     progress && replication(progress),

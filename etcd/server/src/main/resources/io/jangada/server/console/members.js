@@ -25,11 +25,11 @@ const answersKept = 6;
  * @returns {Seen[]}
  */
 export function seen(before, cluster) {
-  return cluster.members.map(({id, name, self, learner, release, down, figures}) => {
+  return cluster.members.map(({id, name, self, learner, down, figures}) => {
     const known = before.find(one => one.id === id), history = known?.history ?? [];
     const isNew = figures && figures.millis !== history[0]?.millis;
     return {
-      id, name: name || id, self, learner, down, answers: figures !== null, release: release || known?.release || "",
+      id, name: name || id, self, learner, down, answers: figures !== null, release: figures?.release || known?.release || "",
       history: isNew ? [figures, ...history.filter(old => old.millis < figures.millis)].slice(0, answersKept) : history,
     };
   }).sort((one, other) => one.name.localeCompare(other.name, "en", {numeric: true}));

@@ -20,9 +20,9 @@ import {entryName} from "./step-figures.js";
  */
 function rates(member, peer, way) {
   const [now, before] = member.history;
-  const types = member.answers ? now.inside?.messages.filter(one => one.peer === peer.id).map(one => one.type) : undefined;
+  const types = member.answers ? now.inside.messages.filter(one => one.peer === peer.id).map(one => one.type) : undefined;
   return types?.sort().flatMap(type => {
-    const count = rate(before, now, one => one.inside?.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
+    const count = rate(before, now, one => one.inside.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
     return count > 0 ? [[type, perSecond(count < 1 ? count : Math.round(count))]] : [];
   });
 }
@@ -37,7 +37,7 @@ export function liveMessages(members) {
   const between = (from, to) => {
     const sender = members[from], receiver = members[to];
     const labels = rates(sender, receiver, "sent") ?? rates(receiver, sender, "received") ?? [];
-    const isDropped = sender.answers && sender.history[0].peers?.some(one => one.id === receiver.id && !one.connected);
+    const isDropped = sender.answers && sender.history[0].peers.some(one => one.id === receiver.id && !one.connected);
     return labels.length === 0 ? [] : [{from, to, labels, state: isDropped ? "dropped" : "live"}];
   };
   return members.flatMap((member, one) => members.slice(0, one).flatMap((ignored, other) => member.history.at(0)?.role === "LEADER"

@@ -33,28 +33,28 @@ function contents(ready) {
  */
 function traffic(member, name) {
   const [now, before] = member.history;
-  const peers = [...now.peers ?? []].sort((one, other) => name(one.id).localeCompare(name(other.id), "en", {numeric: true}));
+  const peers = [...now.peers].sort((one, other) => name(one.id).localeCompare(name(other.id), "en", {numeric: true}));
   if (peers.length === 0) {
     return "no peers";
   }
-  const types = [...new Set(now.inside?.messages.map(one => one.type))].sort();
+  const types = [...new Set(now.inside.messages.map(one => one.type))].sort();
   const ways = /** @type {const} */ (["sent", "received"]);
   /** @param {(peer: typeof peers[0]) => Child} cell */
   const each = cell => peers.map(peer => h("td", {colspan: 2, "data-peer": name(peer.id), class: peer.connected ? null : "problem"}, cell(peer)));
   return h("table", null,
     h("tr", {class: "peers"}, h("td"), each(peer => figure(name(peer.id)))),
     h("tr", {class: "trips"}, h("th", {scope: "row"}, "round trip"), each(peer => peer.connected
-      ? time(median(member, one => one.peers?.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "down")),
+      ? time(median(member, one => one.peers.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "down")),
     h("tr", null, h("th", {scope: "row"}, "queue"), each(peer => number(peer.queued.messages))),
     h("tr", {class: "ways"}, h("th", {scope: "row"}, "per second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
     types.map(type => h("tr", {"data-type": type}, h("th", {scope: "row"}, type), peers.map(peer => ways.map(way => {
-      const count = rate(before, now, one => one.inside?.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
+      const count = rate(before, now, one => one.inside.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
       return h("td", {"data-peer": name(peer.id), "data-way": way}, count === 0 ? "·" : figure(perSecond(Math.max(1, Math.round(count))).replace("/s", "")));
     })))));
 }
 
 /**
- * The figures that only this release tells.
+ * The figures of the log, the channels and the Readys.
  * @param {Seen} member
  * @param {Inside} inside
  * @returns {Record<string, Child>}
@@ -79,7 +79,7 @@ function insideFigures(member, inside) {
  * @param {ChannelName} name
  */
 function channelRate(before, now, name) {
-  return rate(before, now, one => one.inside?.channels[name].count ?? 0);
+  return rate(before, now, one => one.inside.channels[name].count);
 }
 
 /**
@@ -105,16 +105,16 @@ export function partFigures(member, name) {
     busy: member.answers ? Object.entries(moving).filter(([, count]) => count > 0).map(([way]) => way).join("|") : "",
     figures: {
       client: lines(["writes ", figure(perSecond(of.writeRate)), ", p50 ", took(...writes)], ["reads ", figure(perSecond(of.readRate)), ", p50 ", took("Range")]),
-      network: now.inside && traffic(member, name),
+      network: traffic(member, name),
       machine: lines(["applies ", figure(perSecond(of.applyRate)), ", p50 ", took("apply")], ["queue ", figure(number(Math.max(0, now.commit - now.applied)))],
         ["revision ", figure(number(now.revision)), ", ", figure(size(now.databaseBytes))]),
-      receive: now.inside && [figure(perSecond(rate(before, now, one => one.inside?.messages.reduce((sum, kind) => sum + kind.received, 0) ?? 0))), " from peers"],
+      receive: [figure(perSecond(rate(before, now, one => one.inside.messages.reduce((sum, kind) => sum + kind.received, 0)))), " from peers"],
       Propose: ["pending proposals ", figure(number(now.proposals))],
       WAL: lines(["fsync ", figure(perSecond(of.forceRate))], ["p50 ", h("span", {class: "force"}, took("wal"))],
-        now.inside && ["queue ", figure(number(now.inside.openAppends))]),
+        ["queue ", figure(number(now.inside.openAppends))]),
       Step: lines(figure(role(now)), ["term ", figure(number(now.term))], now.role !== "LEADER" && (now.leader ? ["follows ", figure(name(now.leader))] : "no leader"),
         ["pending reads ", figure(number(now.reads))]),
-      ...now.inside && insideFigures(member, now.inside),
+      ...insideFigures(member, now.inside),
     },
   };
 }

@@ -32,7 +32,7 @@ function card(controls) {
      * @param {Seen[]} members
      */
     showLive(member, members) {
-      const leader = leaderOf(members), log = member.history.at(0)?.inside?.log;
+      const leader = leaderOf(members), log = member.history.at(0)?.inside.log;
       element.className = member.answers ? "member log" : "member log old";
       element.dataset.last = String(log?.last ?? "");
       element.dataset.applied = String(log?.applied ?? "");

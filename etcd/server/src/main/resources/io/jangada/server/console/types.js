@@ -72,9 +72,10 @@
  */
 
 /**
- * The figures of a member. An earlier release tells its peers none of `peers`, `progress` and `inside`.
+ * The figures of a member.
  * @typedef {object} Figures
  * @property {string} id
+ * @property {string} release empty if the member does not run from a jar
  * @property {number} millis the member's clock
  * @property {string} role
  * @property {string} leader
@@ -90,22 +91,22 @@
  * @property {boolean} stopped
  * @property {number} revision
  * @property {number} databaseBytes what counts for the quota
- * @property {number} [diskBytes] earlier releases have none: their databaseBytes are those on disk
+ * @property {number} diskBytes
  * @property {number} quotaBytes
  * @property {number} [keys]
  * @property {number} heapBytes
  * @property {number} heapBytesMax
  * @property {Record<string, Times>} times
- * @property {Peer[]} [peers]
+ * @property {Peer[]} peers
  * @property {Record<string, Progress>} [progress] only on the leader
- * @property {Inside} [inside]
- * @property {import("./health.js").Finding[]} [health] the member's judgement of itself; an earlier release has none
+ * @property {Inside} inside
+ * @property {import("./health.js").Finding[]} [health] the member's judgement of itself
  * @property {import("./health.js").Certificate[]} [certificates]
  */
 
 /**
- * A member of the cluster; `figures` is null if it did not respond. `release` is empty if it is unknown.
- * @typedef {{id: string, name: string, learner: boolean, self: boolean, clientUrls: string[], figures: Figures | null, release?: string, down?: Outage}} Member
+ * A member of the cluster; `figures` is null if it did not respond.
+ * @typedef {{id: string, name: string, learner: boolean, self: boolean, clientUrls: string[], figures: Figures | null, down?: Outage}} Member
  */
 
 /** @typedef {{since: number, orEarlier: boolean}} Outage */

@@ -52,7 +52,6 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
             answerer.answer(from, question, reply);
         });
         console.show(traces);
-        console.showVersions(host::version);
         ports.channels().resolveWith(tokens);
         return new ClientServices.Parts(member, shared.auth(), tokens,
                 new LeaderCalls(member, desk, host::ask), shared.restrictions(),
