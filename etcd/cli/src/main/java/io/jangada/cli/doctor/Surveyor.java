@@ -14,8 +14,6 @@ import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.api.internal.StandbyGrpc;
-import io.jangada.api.internal.StandbyQuery;
 import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.cli.doctor.Survey.Silent;
 import io.jangada.remote.internal.client.EtcdClient;
@@ -36,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -198,19 +195,9 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
         }
     }
 
-    /** The cluster that {@code member} follows as a standby; otherwise 0. Up to 0.5.0, a member tells that only to the role root. */
-    private long source(Seen member) {
-        Lineage told = member.report().map(Report::lineage).orElse(Lineage.UNKNOWN);
-        if (!told.equals(Lineage.UNKNOWN) || member.status().getLeader() == 0) {
-            return told.source();
-        }
-        try {
-            return StandbyGrpc.newBlockingStub(client(member.endpoint()).channel())
-                    .withDeadlineAfter(etcd.requestTimeoutMillis(), TimeUnit.MILLISECONDS)
-                    .get(StandbyQuery.getDefaultInstance()).getRecord().getSource();
-        } catch (StatusRuntimeException refused) {
-            return 0;
-        }
+    /** The cluster that {@code member} follows as a standby; otherwise 0. */
+    private static long source(Seen member) {
+        return member.report().map(Report::lineage).orElse(Lineage.UNKNOWN).source();
     }
 
     /** Returns the reason if the call fails for another reason than the user's permissions, or a learner. */

@@ -4,7 +4,6 @@ package io.jangada.remote.internal.migrate;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.LeaseGrantRequest;
 import io.jangada.api.internal.LeaseChanges;
@@ -53,9 +52,7 @@ final class JangadaTarget implements Target {
                 .addAllRuns(move.source().runs())
                 .setCurrentAtMillis(standing.record().getSourceMembers().getCurrentAtMillis())
                 .build();
-        // A cluster with members of release 0.3.0 refuses this.
-        Calls.unless(Status.Code.FAILED_PRECONDITION,
-                () -> side.change(change().setSourceMembers(members)));
+        side.change(change().setSourceMembers(members));
         StandbyState state = side.standby();
         if (!state.getRecord().getFilledTo().isEmpty()) {
             throw new NeedsSnapshot("the previous snapshot copy was interrupted");

@@ -3,15 +3,12 @@ package io.jangada.server.services.internal.standby;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyQuery;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.internal.Users;
-import io.jangada.mvcc.ReadView;
-import io.jangada.server.apply.Applier;
 import io.jangada.server.apply.internal.StoredStandby;
 import io.jangada.server.auth.AuthState;
 import io.jangada.server.auth.AuthStore;
@@ -41,16 +38,6 @@ public final class StandbyService {
 
     public void get(RequestContext context, StandbyQuery query, StreamObserver<StandbyState> out) {
         member.readIndex(context, () -> {
-            try (ReadView view = member.store().view()) {
-                if (Applier.version(view) < StoredStandby.FIRST_VERSION) {
-                    out.onError(Status.UNIMPLEMENTED
-                            .withDescription(
-                                    "jangada: a member runs an earlier release that does not support"
-                                            + " standby clusters: upgrade all members")
-                            .asRuntimeException());
-                    return;
-                }
-            }
             out.onNext(state(query));
             out.onCompleted();
         }, error -> out.onError(error.exception()));
