@@ -5,7 +5,7 @@
 
 nodes=(node1 node2)
 version=$(sed -n 's|^  <version>\(.*\)<.*|\1|p' "$root/pom.xml")
-# These releases get an image: the last one, and 0.5.0, whose chart can make a split brain.
+# These releases get an image: the last one, and 0.5.0, which needs a reinstallation and whose chart can make a split brain.
 releases=(0.5.0 "$(awk 'END { print $3 }' "$root/config/releases.txt")")
 built=$root/packages/target/quick
 archive=$built/jangada-$version-image-amd64.tar

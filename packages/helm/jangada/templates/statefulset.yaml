@@ -40,12 +40,7 @@ spec:
       containers:
         - name: jangada
           {{- include "jangada.container" . | nindent 10 }}
-          {{- if .Values.javaOptions }}
-          # Images up to 0.5.0 know only JANGADA_JAVA_OPTS. As a variable of the container, it would reach "kubectl exec" too.
-          command: [/usr/bin/env, "JANGADA_JAVA_OPTS=$(JANGADA_SERVER_JAVA_OPTS)", "JANGADA_SERVER_JAVA_OPTS=", /usr/local/bin/etcd]
-          {{- else }}
           command: [/usr/local/bin/etcd]
-          {{- end }}
           args:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/etcd/data

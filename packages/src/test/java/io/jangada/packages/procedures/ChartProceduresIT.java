@@ -118,11 +118,11 @@ class ChartProceduresIT {
 
     /** That chart differs from today's in its checks, its accounts and its StatefulSet. */
     @Test
-    void anOlderChartIsUpgradedAndRolledBack() throws Exception {
+    void anOlderChartIsUpgradedOnlyByReinstalling() throws Exception {
         try (var release = release("older")) {
             var earlier = new EarlierRelease("0.5.0", release);
             earlier.install();
-            earlier.upgradeAndRollBack();
+            earlier.upgradeByReinstalling();
         }
     }
 

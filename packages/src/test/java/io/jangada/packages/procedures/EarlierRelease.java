@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.packages.procedures;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -46,6 +47,17 @@ record EarlierRelease(String name, Release release, Terminal terminal, Cluster c
         cluster.requireReady(2);
         terminal.run("helm rollback jangada --timeout 15m");
         release.verify("roll back to the chart and image of " + name, 3, name);
+    }
+
+    /** For a release that cannot be in one cluster with this build. */
+    void upgradeByReinstalling() throws Exception {
+        assertThat(terminal.run(1, Release.UPGRADE + "--set image.tag=a"))
+                .contains("uninstall, and install again");
+        cluster.check(new Wanted(3, name));
+
+        release.uninstall();
+        release.install("");
+        release.verify("uninstall " + name + ", and install this build on its volumes", 3, "a");
     }
 
     /** The chart of 0.5.0 accepts a flag that makes each pod a cluster of its own. The operator keeps the cluster of pod 1. */

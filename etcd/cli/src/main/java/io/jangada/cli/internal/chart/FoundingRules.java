@@ -141,16 +141,13 @@ final class FoundingRules {
     }
 
     private static boolean showsCluster(PodReport report) {
-        return report instanceof PodReport.EarlierRelease
-                || (report instanceof PodReport.Member(var view) && view.hasEntries());
+        return report instanceof PodReport.Member(var view) && view.hasEntries();
     }
 
     private Optional<String> objection(int ordinal) {
         return switch (reports.getOrDefault(ordinal, new PodReport.Silent("not contacted yet"))) {
             case PodReport.Silent(String reason) ->
                 Optional.of("may hold data, and does not answer (" + reason + ")");
-            case PodReport.EarlierRelease ignored ->
-                Optional.of("runs an earlier version, and may hold data");
             case PodReport.Member(var view) when view.hasEntries() -> Optional.of("holds data");
             case PodReport.Member(var view) -> unlessProposed(view.cluster(),
                     "belongs to a cluster that was bootstrapped with a different set of volumes; that pod has not"

@@ -24,9 +24,6 @@ sealed interface PodReport {
     /** The pod has given no usable answer. That proves nothing. */
     record Silent(String reason) implements PodReport {}
 
-    /** The pod runs a member of a release that lacks the route. */
-    record EarlierRelease() implements PodReport {}
-
     /** The pod runs a member. */
     record Member(MemberView view) implements PodReport {}
 
@@ -54,7 +51,7 @@ sealed interface PodReport {
                 call.disconnect();
             }
         } catch (FileNotFoundException ignored) {
-            return new EarlierRelease();
+            return new Silent(address + " does not serve " + MemberView.PATH);
         } catch (UnknownHostException ignored) {
             return new Silent("cannot resolve the host name " + host);
         } catch (IOException failed) {

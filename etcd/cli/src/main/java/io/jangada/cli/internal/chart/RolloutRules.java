@@ -191,7 +191,6 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, List<Long
                                     .formatted(view.members().size())
                             : "");
             case PodReport.Member ignored -> "";
-            case PodReport.EarlierRelease ignored -> "";
         };
     }
 

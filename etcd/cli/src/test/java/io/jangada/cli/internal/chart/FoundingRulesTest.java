@@ -47,7 +47,6 @@ class FoundingRulesTest {
             entries:abc           | Join
             entries:xbc           | Join
             entries:abc silent:   | does not answer
-            earlier:              | Join
             """)
     void theLastPodsAnswersDecide(String answers, String decision) {
         rules.see(3, claims("a b c"));
@@ -98,7 +97,6 @@ class FoundingRulesTest {
         String[] parts = text.split(":", 2);
         return switch (parts[0]) {
             case "silent" -> new PodReport.Silent("timed out");
-            case "earlier" -> new PodReport.EarlierRelease();
             case "empty" -> new PodReport.Empty("", parts[1], "");
             default -> new PodReport.Member(new MemberView("", "", parts[1], "", "", List.of(),
                     parts[0].equals("entries") ? 2 : 1, 1));

@@ -17,7 +17,7 @@ class PodReportTest {
     @CsvSource(delimiter = '|', textBlock = """
             200 | {"name": "db-1", "proposal": "c", "waiting": "why"} | Empty[name=db-1, proposal=c, waiting=why]
             200 | {"name": "db-2", "proposal": "c", "waiting": "why"} | Silent[reason=a different pod
-            404 | not found                                           | EarlierRelease
+            404 | not found                                           | Silent
             503 | the member is starting                              | Silent
             200 | <html> a page </html>                               | Silent
             200 | ''                                                  | Silent

@@ -201,11 +201,14 @@ class RolloutRulesTest {
     private static Release release(String text) {
         List<Release.Pod> pods = new ArrayList<>();
         List<Release.Claim> claims = new ArrayList<>();
-        for (String word : text.split(" +", 0)) {
+        String[] words = text.split(" +", 0);
+        for (String word : words) {
             if (!word.equals("-")) {
+                String usual = word.matches("(AVAILABLE|READY).*") ? "Ap0" + words.length : "silent";
+                String code = word.contains(":") ? word.replaceFirst("[^:]*:", "") : usual;
                 pods.add(new Release.Pod(claims.size(), "",
                         Release.Health.valueOf(word.replaceAll("[*!:].*", "")), word.contains("*"),
-                        report("pod-" + claims.size(), word.replaceFirst("[^:]*:?", ""))));
+                        report("pod-" + claims.size(), code)));
             }
             claims.add(new Release.Claim(claims.size(), "", false, word.contains("!")));
         }
@@ -215,7 +218,6 @@ class RolloutRulesTest {
     /** {@code Ap03} is a member of cluster A with origin p, leader 0 and three members. An underscore stands for no leader. */
     private static PodReport report(String name, String code) {
         return switch (code) {
-            case "" -> new PodReport.EarlierRelease();
             case "silent" -> new PodReport.Silent("timed out");
             case "empty" -> new PodReport.Empty(name, "", "it waits");
             default -> new PodReport.Member(
