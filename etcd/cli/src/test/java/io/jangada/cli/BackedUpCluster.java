@@ -37,7 +37,7 @@ final class BackedUpCluster implements AutoCloseable {
         for (int i = 1; i <= size; i++) {
             MemberUrls plain = MemberUrls.free("m" + i);
             urls.add(new MemberUrls(plain.name(), transport.url(plain.clientUrl()),
-                    transport.url(plain.peerUrl())));
+                    transport.peerUrl(plain.peerUrl())));
             members.add(process(plain.name()));
         }
         variables = Map.of("JANGADA_ENDPOINTS",

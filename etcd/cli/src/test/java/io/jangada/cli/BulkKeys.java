@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 final class BulkKeys {
     /** How the data is divided. */
     enum Shape {
-        /** Version 1 holds the values of the keys that it deletes or compares; version 2 does not. */
+        /** A member must not hold the values of the keys that it deletes or compares. */
         LARGE_VALUES(90, 0, 1_400_000),
-        /** All versions hold the keys that they delete. */
+        /** A member holds the keys that it deletes. */
         LONG_KEYS(7_000, 8_000, 0),
         /** Version 1 revokes their lease at one revision; version 2 deletes 100,000 keys at a time. */
         MANY_KEYS(100_500, 0, 0);
@@ -116,20 +116,18 @@ final class BulkKeys {
         ledger.expectCount(all(), shape.keyCount - first);
     }
 
-    /** Revokes the lease, which deletes all keys that are left. Returns false if {@code receiver} refuses for the sake of older members. */
-    boolean revoke(MemberProcess receiver) {
+    /** Revokes the lease, which deletes all keys that are left. */
+    void revoke(MemberProcess receiver) {
         if (isRevoked) {
-            return true;
+            return;
         }
-        if (!requests.send(receiver, "revocation with " + left() + " keys",
+        boolean isDone = requests.send(receiver, "revocation with " + left() + " keys",
                 Calls.once(EtcdError.LEASE_NOT_FOUND, kv -> Calls.leases(kv)
-                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())))) {
-            return false;
-        }
+                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())));
+        assertThat(isDone).as("the lease is revoked").isTrue();
         isRevoked = true;
         first = shape.keyCount;
         ledger.expectCount(all(), 0);
-        return true;
     }
 
     private int largestAdmitted(IntPredicate isCarriedOut) {

@@ -10,11 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build finishes the moves that release 0.3.0 has begun, with that release's member and after its upgrade. */
+/** This build finishes the moves that release 0.3.0 has begun, with what that release has stored on both sides. */
 @Tag("thorough")
 @Tag("moves")
 class EarlierMoveIT {
@@ -25,9 +24,8 @@ class EarlierMoveIT {
         this.folder = folder;
     }
 
-    @ParameterizedTest(name = "upgrades: {0}")
-    @ValueSource(booleans = {false, true})
-    void movesThereAndBack(boolean upgrades) throws Exception {
+    @Test
+    void movesThereAndBack() throws Exception {
         Release earlier = Release.withVersion(3);
         try (OneMember etcd = OneMember.etcd(folder);
                 OneMember jangada = OneMember.ofRelease(folder, earlier.launcher())) {
@@ -35,12 +33,10 @@ class EarlierMoveIT {
             List<Object> rights = etcd.rights();
             for (List<OneMember> way : List.of(List.of(etcd, jangada), List.of(jangada, etcd))) {
                 way.getFirst().put("early", "");
-                LoggedProcess follow = migrate(earlier, way, "follow").says("the hashes are equal");
-                if (upgrades) {
-                    follow.close();
-                    jangada.upgrade();
-                    follow = migrate(Release.THIS_BUILD, way, "follow").says("following from");
-                }
+                migrate(earlier, way, "follow").says("the hashes are equal").close();
+                jangada.upgrade();
+                LoggedProcess follow = migrate(Release.THIS_BUILD, way, "follow")
+                        .says("following from");
                 long last = way.getFirst().put("late", "");
 
                 assertThat(migrate(Release.THIS_BUILD, way, "switch", "--max-pause=1m", "--wait=3m")

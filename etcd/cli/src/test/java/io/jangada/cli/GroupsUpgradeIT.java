@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,18 +23,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hosts of the library with many groups go from a release to this build and back, one after the other. */
+/** Hosts of the library with many groups go from a release to this build: one at a time and back, or all at once. */
 @Tag("thorough")
 class GroupsUpgradeIT {
     private static final int HOST_COUNT = 3;
     private static final String VOTES_AGAIN = "member has caught up and votes again";
 
-    private final List<String> addresses = new ArrayList<>();
+    private final List<String> addresses;
     private final Map<Integer, Process> hosts = new TreeMap<>();
     private int wordCount;
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
+
+    GroupsUpgradeIT() throws IOException {
+        addresses = FreePorts.reserve(HOST_COUNT).stream().map(port -> "127.0.0.1:" + port).toList();
+    }
 
     @AfterEach
     void kill() throws InterruptedException {
@@ -44,20 +49,10 @@ class GroupsUpgradeIT {
         }
     }
 
+    /* Each host leads a third of the groups. So if the peers of host 2 differ, leaders of both releases repair it. */
     @Test
     void mixedHostsServeBalanceRepairAndSleep() throws Exception {
-        repairAndRollBack(Release.last());
-    }
-
-    /** That release does not bind a repaired member to its new log. */
-    @Test
-    @Tag("older-upgrades")
-    void hostsMixWithTheLastReleaseWithoutBindings() throws Exception {
-        repairAndRollBack(Release.named("0.5.0"));
-    }
-
-    /* Each host leads a third of the groups. So if the peers of host 2 differ, leaders of both releases repair it. */
-    private void repairAndRollBack(Release earlier) throws Exception {
+        Release earlier = Release.last();
         startAll(earlier);
 
         // Old and new leaders repair a new host, which then rolls back.
@@ -77,33 +72,25 @@ class GroupsUpgradeIT {
         restart(3, earlier);
     }
 
-    /** That release asks its peers which groups a lost disk had. */
-    @Test
+    /** 0.3.0 is the first release whose groups sleep. Each of these releases records a repair differently. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
     @Tag("older-upgrades")
-    void hostsMixWithTheFirstReleaseOfVersionFour() throws Exception {
-        upgradeAndGoBack(Release.withVersion(4));
-    }
-
-    /** That release does not know the limits of sessions in the log and in the table (ADR 28). */
-    @Test
-    @Tag("older-upgrades")
-    void hostsMixWithTheFirstReleaseWhoseGroupsSleep() throws Exception {
-        upgradeAndGoBack(Release.withVersion(3));
-    }
-
-    private void upgradeAndGoBack(Release earlier) throws Exception {
+    void olderHostsUpgradeWhileAllAreStoppedAndRepairAgain(String name) throws Exception {
+        Release earlier = Release.named(name);
         startAll(earlier);
-        for (Release next : List.of(THIS_BUILD, earlier)) {
-            restart(1, next);
-            replaceDisk(2, next);
-            restart(3, next);
-        }
+        replaceDisk(2, earlier);
+
+        kill();
+        startAll(THIS_BUILD);
+
+        restart(1, THIS_BUILD);
+        replaceDisk(2, THIS_BUILD);
     }
 
-    private void startAll(Release earlier) throws Exception {
-        FreePorts.reserve(HOST_COUNT).forEach(port -> addresses.add("127.0.0.1:" + port));
+    private void startAll(Release release) throws Exception {
         for (int id = 1; id <= HOST_COUNT; id++) {
-            start(id, earlier);
+            start(id, release);
         }
         writeAndSleep();
     }

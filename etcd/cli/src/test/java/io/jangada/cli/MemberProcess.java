@@ -59,7 +59,7 @@ final class MemberProcess implements AutoCloseable {
 
     private static MemberUrls urls(DemoMember.Address address, Transport transport) {
         return new MemberUrls(address.name(), transport.url(address.clientEndpoint()),
-                transport.url(address.peerUrl()));
+                transport.peerUrl(address.peerUrl()));
     }
 
     /** Creates the member's data directory from {@code snapshot} with the given {@code options}, and waits for the result. */

@@ -12,6 +12,8 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.network.tls.PeerTls;
+import io.jangada.network.tls.TestAuthority;
 import io.jangada.server.apply.Applier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -19,12 +21,14 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -35,10 +39,7 @@ import java.util.stream.Collectors;
 final class MixedCluster {
     /** The maximum heap of a member. */
     enum Heap {
-        /**
-         * Less than the {@link BulkKeys} need, and the least that this build expects of an earlier release. The oldest release starts only
-         * if it gets all three sizes.
-         */
+        /** Less than the {@link BulkKeys} need. The oldest release starts only if it gets all three sizes. */
         SMALL("-Xms48m -Xmn16m -Xmx128m"), DEFAULT("");
 
         private final String options;
@@ -53,10 +54,12 @@ final class MixedCluster {
         void run(MixedCluster cluster) throws IOException, InterruptedException;
     }
 
+    /** Until a member has logged this, SIGTERM ends an earlier release with an error code. */
+    static final String STARTED = "\"msg\":\"started";
+
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(40);
     private static final int WRITES_A_STEP = 10;
-    private static final String STARTED = "\"msg\":\"started";
     private static final String VOTES_AGAIN = "member has caught up and votes again";
     private static final String STARTS_AGAIN = "the member starts again";
     private static final String NEEDS_SNAPSHOT = "needs a snapshot";
@@ -67,7 +70,6 @@ final class MixedCluster {
     private final List<MemberProcess> members;
     private final Logins logins;
     private final PacedLoad load;
-    private final Map<MemberProcess, Heap> heaps = new HashMap<>();
     /** The members that must be running, with their programs. */
     private final Map<MemberProcess, Release> running = new HashMap<>();
     /** The members that lost their data and do not vote yet, each with the length of its log at the loss. */
@@ -77,7 +79,6 @@ final class MixedCluster {
         this.logins = logins;
         this.members = List.copyOf(members);
         for (int i = 0; i < members.size(); i++) {
-            this.heaps.put(members.get(i), heaps.get(i));
             members.get(i).environment("JANGADA_JAVA_OPTS",
                     MemberProcess.JAVA_OPTIONS + " " + heaps.get(i).options);
         }
@@ -93,18 +94,29 @@ final class MixedCluster {
      */
     static void run(Path folder, Release first, List<Heap> heaps, List<String> flags, Script script)
             throws IOException, InterruptedException {
+        run(folder, first, heaps, flags, UnaryOperator.identity(), script);
+    }
+
+    /** The same for three members that connect to each other with mutual TLS. */
+    static void runWithPeerTls(Path folder, Release first, List<String> flags, Script script)
+            throws IOException, InterruptedException {
+        PeerTls keys = new TestAuthority(folder, "ca").mutual("peer", "127.0.0.1");
+        run(folder, first, Collections.nCopies(3, Heap.DEFAULT), flags,
+                plain -> plain.withMutualPeers(keys), script);
+    }
+
+    private static void run(Path folder, Release first, List<Heap> heaps, List<String> flags,
+            UnaryOperator<Transport> secure, Script script)
+            throws IOException, InterruptedException {
         var all = new ArrayList<>(List.of(Cluster.STEADY));
         all.addAll(flags);
         var logins = new Logins();
-        try (var processes = new Cluster(logins.transport(), heaps.size(), folder,
+        try (var processes = new Cluster(secure.apply(logins.transport()), heaps.size(), folder,
                 all.toArray(String[]::new))) {
             var cluster = new MixedCluster(processes.members(), heaps, logins);
             try {
                 cluster.print("begin with " + first + " heaps=" + heaps + " flags=" + flags);
-                for (MemberProcess member : cluster.members) {
-                    cluster.launch(member, first);
-                }
-                cluster.awaitReady();
+                cluster.start(cluster.members, first);
                 script.run(cluster);
                 cluster.finish();
             } catch (AssertionError | StatusRuntimeException failed) {
@@ -133,10 +145,6 @@ final class MixedCluster {
         return logins;
     }
 
-    Heap heap(MemberProcess member) {
-        return requireNonNull(heaps.get(member));
-    }
-
     /** The program of a member that runs. */
     Release release(MemberProcess member) {
         return requireNonNull(running.get(member));
@@ -158,6 +166,21 @@ final class MixedCluster {
         member.kill();
     }
 
+    /** Ends all running members. The first one gets SIGKILL, so that the next program must apply its log. */
+    void stopAll() throws InterruptedException {
+        for (MemberProcess member : runningMembers()) {
+            if (member.equals(members.getFirst())) {
+                kill(member);
+            } else {
+                stop(member);
+            }
+        }
+    }
+
+    private List<MemberProcess> runningMembers() {
+        return members.stream().filter(running::containsKey).toList();
+    }
+
     private void expectEnd(String step, MemberProcess member) {
         assertNoneHasEnded();
         print(step + " " + name(member));
@@ -173,7 +196,14 @@ final class MixedCluster {
 
     /** Starts a stopped member, and waits until another member may stop. */
     void start(MemberProcess member, Release release) throws IOException {
-        launch(member, release);
+        start(List.of(member), release);
+    }
+
+    /** Starts several stopped members at once, and waits until another member may stop. */
+    void start(List<MemberProcess> stopped, Release release) throws IOException {
+        for (MemberProcess member : stopped) {
+            launch(member, release);
+        }
         awaitReady();
     }
 
@@ -185,28 +215,11 @@ final class MixedCluster {
         running.put(member, release);
     }
 
-    /** Takes a stopped member back as the documents advise: if the earlier release refuses a file, it gets an empty directory. */
-    void goBack(MemberProcess member, Release earlier) throws IOException {
-        int logLength = member.logged().length();
-        launch(member, earlier);
-        running.remove(member);
-        await(name(member) + " to be ready or to end", () -> !member.isAlive() || isReady(member));
-        if (member.isAlive()) {
-            running.put(member, earlier);
-            awaitReady();
-            return;
-        }
-        assertThat(member.logged().substring(logLength)).as("why %s refuses to start", earlier)
-                .containsPattern("but this program (reads|knows)");
-        wipe(member);
-        start(member, earlier);
-    }
-
     /** Waits until all running members are ready and vote, and the cluster takes writes. */
     void awaitReady() {
         for (MemberProcess member : running.keySet()) {
             await(name(member) + " to be ready", () -> isReady(member));
-            // A member can be ready before its start has returned. Until then, SIGTERM ends an earlier release with an error code.
+            // A member can be ready before its start has returned.
             member.awaitLogged(STARTED);
             member.channel().resetConnectBackoff();
             // The first two releases say that they are ready before they vote.
@@ -219,7 +232,7 @@ final class MixedCluster {
         awaitWrites();
     }
 
-    private static boolean isReady(MemberProcess member) {
+    static boolean isReady(MemberProcess member) {
         try {
             var call = (HttpURLConnection) URI
                     .create("http://" + member.clientEndpoint() + "/readyz").toURL()
@@ -269,15 +282,15 @@ final class MixedCluster {
 
     /** Asserts that no member of this build has said that an upgrade cannot be undone. */
     void assertNoPointOfNoReturn() {
-        members.stream().filter(this::isUpgraded)
+        runningMembers().stream().filter(this::isUpgraded)
                 .forEach(one -> assertThat(one.logged()).doesNotContain(VERSION_RAISED));
     }
 
-    /** Asserts that all members run, and have the same history up to the latest acknowledged write. */
+    /** Asserts that the running members have the same history up to the latest acknowledged write. */
     void assertAgreement() {
-        long revision = members.stream().mapToLong(this::revision).max().orElseThrow();
+        long revision = runningMembers().stream().mapToLong(this::revision).max().orElseThrow();
         var hashes = new ArrayList<String>();
-        for (MemberProcess member : members) {
+        for (MemberProcess member : runningMembers()) {
             assertThat(revision(member)).as("the revision of %s", name(member))
                     .isGreaterThanOrEqualTo(revision);
             HashKVResponse hash = Calls.answered(member, kv -> Calls.maintenance(kv)

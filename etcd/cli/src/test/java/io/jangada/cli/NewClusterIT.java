@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Restores and forces clusters beside the real programs of earlier releases, which know no origins. All clusters have one token. */
+/** Restores and forces clusters with the data of the first releases, which know no origins. All clusters have one token. */
 @Tag("thorough")
 @Tag("older-upgrades")
 class NewClusterIT {
@@ -31,11 +31,11 @@ class NewClusterIT {
 
     @ParameterizedTest
     @MethodSource("withoutOrigins")
-    void earlierReleaseKeepsItsOwnRestoreAndIsRefusedByNewClusters(Release earlier)
+    void clusterKeepsAnEarlierRestoreAndIsRefusedByNewClusters(Release earlier)
             throws Exception {
         Path file = snapshot(earlier);
         try (Cluster cluster = new Cluster(3, folder.resolve("three"))) {
-            restoreAndUpgradeTwo(cluster, earlier, file);
+            restoreAndUpgrade(cluster, earlier, file);
             forceTheFirst(cluster.members());
             restoreBesideTheThird(cluster.members(), file);
         }
@@ -73,7 +73,7 @@ class NewClusterIT {
         return file;
     }
 
-    private static void restoreAndUpgradeTwo(Cluster cluster, Release earlier, Path file)
+    private static void restoreAndUpgrade(Cluster cluster, Release earlier, Path file)
             throws Exception {
         List<MemberProcess> members = cluster.members();
         String all = members.stream().map(one -> MixedCluster.name(one) + "=" + one.peerUrl())
@@ -86,25 +86,26 @@ class NewClusterIT {
             member.launcher(earlier.launcher());
         }
         cluster.start().awaitReady();
-        for (MemberProcess member : members.subList(0, 2)) {
+        for (MemberProcess member : members) {
+            member.awaitLogged(MixedCluster.STARTED);
             assertThat(member.stop()).isZero();
             member.launcher(Release.THIS_BUILD.launcher());
-            member.start();
-            put(member, "a", "upgraded");
         }
+        cluster.start();
+        put(members.getFirst(), "a", "upgraded");
         assertThat(cluster.assertEqualData()).isEqualTo(Map.of("a", "upgraded"));
     }
 
     private static void forceTheFirst(List<MemberProcess> members) throws Exception {
         MemberProcess survivor = members.getFirst();
+        MemberProcess removed = members.get(1);
+        members.getLast().kill(); // It keeps the origin of the earlier restore for the next step.
         survivor.kill();
         survivor.environment(FORCE, "true");
         survivor.start();
         survivor.environment(FORCE, "false");
-        for (MemberProcess old : members.subList(1, 3)) {
-            assertThat(old.awaitExit()).as(old.lastLogged()).isZero();
-            assertThat(old.logged()).contains("removed from the cluster");
-        }
+        assertThat(removed.awaitExit()).as(removed.lastLogged()).isZero();
+        assertThat(removed.logged()).contains("removed from the cluster");
         put(survivor, "b", "forced");
         assertThat(Cluster.contents(survivor)).isEqualTo(Map.of("a", "upgraded", "b", "forced"));
         survivor.kill();

@@ -19,12 +19,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades from the real programs of versions 1 and 2. Their logs do not say how to apply an entry, and their members do not publish their
- * memory (ADR 13). So members could come to differ, or run out of memory. {@link MixedCluster#run} ends each test with the checks of hashes and
- * acknowledged writes.
+ * Upgrades from the real programs of the releases that this build refuses as peers: with all members stopped, or through a later release.
+ * The logs of versions 1 and 2 do not say how to apply an entry, and their members do not publish their memory (ADR 13). So members could
+ * come to differ, or run out of memory. {@link MixedCluster#run} ends each test with the checks of hashes and acknowledged writes.
  */
 @Tag("thorough")
 @Tag("older-upgrades")
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OlderUpgradesIT {
     private static final List<Heap> THREE = List.of(DEFAULT, DEFAULT, DEFAULT);
     private static final List<String> FLAGS = List.of(LargeRequests.ADMIT_COMPARES);
+    private static final String REFUSAL = "refusing a peer that runs a release older than";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // Set by JUnit.
@@ -41,38 +43,113 @@ class OlderUpgradesIT {
         return List.of(Release.withVersion(1), Release.withVersion(2));
     }
 
-    /* The member crashes before it has stored any state. So it applies the whole log again, and its state cannot tell it the version. With
-     * an empty disk, its log cannot tell it either. */
+    static List<Release> tooOld() throws IOException, InterruptedException {
+        List<Release> all = Release.all();
+        return all.subList(0, all.indexOf(Release.oldestPeer()));
+    }
+
+    /* The first member crashes before it has stored any state. So it applies the whole log again, and its state cannot tell it the
+     * version. The last member comes late, and until then the cluster keeps its version. */
     @ParameterizedTest
-    @MethodSource("firstTwo")
-    void aMemberAppliesLikeItsPeersAfterACrashAndWithAnEmptyDisk(Release earlier) throws Exception {
+    @MethodSource("tooOld")
+    void aClusterUpgradesWithAllMembersStopped(Release earlier) throws Exception {
         MixedCluster.run(folder, earlier, THREE, FLAGS, cluster -> {
             var requests = new LargeRequests(cluster);
-            MemberProcess first = cluster.members().getFirst();
+            List<MemberProcess> members = cluster.members();
             assertAppliesBy(earlier, cluster, requests);
-            cluster.kill(first);
-            cluster.start(first, THIS_BUILD);
-            sendWhatVersionsApplyDifferently(cluster, requests, first);
 
-            replaceDisk(cluster, first);
-            sendWhatVersionsApplyDifferently(cluster, requests, first);
+            cluster.stopAll();
+            cluster.start(members.subList(0, 2), THIS_BUILD);
+            cluster.ledger().assertKeptBy(members.getFirst());
+            assertAppliesBy(earlier, cluster, requests);
+            cluster.assertNoPointOfNoReturn();
 
-            upgrade(cluster, cluster.members().subList(1, 3), THIS_BUILD);
+            cluster.start(members.getLast(), THIS_BUILD);
+            cluster.awaitVersion(earlier, THIS_BUILD);
+            assertAppliesBy(THIS_BUILD, cluster, requests);
+            assertNoRepairs(cluster);
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("firstTwo")
+    void aMemberThatLosesItsDiskDuringTheStopAppliesLikeItsPeers(Release earlier) throws Exception {
+        MixedCluster.run(folder, earlier, THREE, FLAGS, cluster -> {
+            var requests = new LargeRequests(cluster);
+            assertAppliesBy(earlier, cluster, requests);
+
+            cluster.stopAll();
+            cluster.wipe(cluster.members().getLast());
+            cluster.start(cluster.members(), THIS_BUILD);
+
             cluster.awaitVersion(earlier, THIS_BUILD);
             assertAppliesBy(THIS_BUILD, cluster, requests);
         });
     }
 
-    /* The versions agree on all entries before the revocation. So the member gets no snapshot, which would tell it the version. */
-    @ParameterizedTest
-    @MethodSource("firstTwo")
-    void aMemberWithAnEmptyDiskRevokesALargeLeaseLikeItsPeers(Release earlier) throws Exception {
+    /* The operator begins a rolling upgrade by mistake, and then follows the member's first advice. */
+    @Test
+    void aMemberRefusesOlderPeersAndTheClusterUpgradesThroughALaterRelease() throws Exception {
+        MixedCluster.run(folder, Release.named("0.6.0"), THREE, List.of(), cluster -> {
+            upgradeTheFirstInVain(cluster);
+
+            cluster.stop(cluster.members().getFirst());
+            cluster.start(cluster.members().getFirst(), Release.oldestPeer());
+            roll(cluster, cluster.members().subList(1, 3), Release.oldestPeer());
+            roll(cluster, cluster.members(), THIS_BUILD);
+            assertNoRepairs(cluster);
+        });
+    }
+
+    /* The operator goes on, until the old member is the minority. It must neither disturb the others, nor lose its place. */
+    @Test
+    void aMajorityRefusesTheOldestReleaseAndKeepsItsVersionForIt() throws Exception {
+        Release earlier = Release.withVersion(1);
         MixedCluster.run(folder, earlier, THREE, List.of(), cluster -> {
-            MemberProcess wiped = cluster.members().getFirst();
-            replaceDisk(cluster, wiped);
+            MemberProcess second = cluster.members().get(1);
             MemberProcess old = cluster.members().getLast();
-            assertThat(BulkKeys.put(cluster, old, BulkKeys.Shape.MANY_KEYS).revoke(old)).isTrue();
+            upgradeTheFirstInVain(cluster);
+            cluster.stop(second);
+            cluster.launch(second, THIS_BUILD);
+            cluster.await("the second member's refusal", () -> second.logged().contains(REFUSAL));
+            cluster.await("the second member", () -> MixedCluster.isReady(second));
+            cluster.awaitWrites();
+            cluster.ledger().assertKeptBy(second);
             cluster.assertNoPointOfNoReturn();
+
+            cluster.stop(old);
+            cluster.start(old, THIS_BUILD);
+            cluster.awaitVersion(earlier, THIS_BUILD);
+            assertNoRepairs(cluster);
+        });
+    }
+
+    private static void upgradeTheFirstInVain(MixedCluster cluster)
+            throws IOException, InterruptedException {
+        MemberProcess first = cluster.members().getFirst();
+        cluster.stop(first);
+        cluster.launch(first, THIS_BUILD);
+        cluster.await("the refusal", () -> first.logged().contains(REFUSAL));
+        assertThat(first.logged().lines().filter(line -> line.contains(REFUSAL)))
+                .allSatisfy(line -> assertThat(line).contains("0.7.0", "stop all"));
+        cluster.awaitWrites();
+        assertThat(MixedCluster.isReady(first)).as("the upgraded member is ready").isFalse();
+    }
+
+    /** Version 4 has changed the rules for permissions. */
+    @Test
+    void usersAndTheirWritesOutlastAnUpgradeFromVersionThree() throws Exception {
+        Release earlier = Release.withVersion(3);
+        MixedCluster.run(folder, earlier, THREE, List.of("--bcrypt-cost=4"), cluster -> {
+            TwoUsers.add(cluster, cluster.members().getFirst());
+            TwoUsers.assertUnknownTypeIsAppliedAlike(cluster);
+
+            cluster.stopAll();
+            cluster.start(cluster.members(), THIS_BUILD);
+
+            cluster.awaitVersion(earlier, THIS_BUILD);
+            TwoUsers.assertUnknownTypeIsAppliedAlike(cluster);
+            cluster.members().forEach(member -> TwoUsers.assertRightsHold(cluster, member));
         });
     }
 
@@ -91,52 +168,43 @@ class OlderUpgradesIT {
         });
     }
 
-    /* The log has entries of each version, and the release that sends it is not the release that began it. */
     @Test
-    void aMemberWithAnEmptyDiskFollowsALogThatAllReleasesHaveWritten() throws Exception {
-        Release first = Release.withVersion(1);
-        Release second = Release.withVersion(2);
-        Release third = Release.withVersion(3);
-        List<Release> later = Release.all().stream().filter(one -> one.version() > 3).toList();
-        MixedCluster.run(folder, first, THREE, FLAGS, cluster -> {
+    void aMemberOpensADirectoryThatAllReleasesHaveWritten() throws Exception {
+        List<Release> releases = Release.all();
+        MixedCluster.run(folder, releases.getFirst(), List.of(DEFAULT), FLAGS, cluster -> {
             var requests = new LargeRequests(cluster);
-            MemberProcess wiped = cluster.members().getFirst();
-            assertAppliesBy(first, cluster, requests);
-            upgrade(cluster, cluster.members(), second);
-            cluster.awaitVersion(first, second);
-            assertAppliesBy(second, cluster, requests);
-            replaceDisk(cluster, wiped);
-            sendWhatVersionsApplyDifferently(cluster, requests, wiped);
-
-            upgrade(cluster, cluster.members().subList(1, 3), third);
-            cluster.awaitVersion(second, third);
-            assertAppliesBy(third, cluster, requests);
-            replaceDisk(cluster, wiped);
-            assertAppliesBy(third, cluster, requests);
-
-            for (Release next : later) {
-                upgrade(cluster, cluster.members().subList(1, 3), next);
-                cluster.awaitVersion(third, next);
-                assertAppliesBy(next, cluster, requests);
-                replaceDisk(cluster, wiped);
-                assertAppliesBy(next, cluster, requests);
+            MemberProcess single = cluster.members().getFirst();
+            for (int i = 1; i < releases.size(); i++) {
+                assertAppliesBy(releases.get(i - 1), cluster, requests);
+                upgrade(cluster, single, releases.get(i));
+                cluster.awaitVersion(releases.get(i - 1), releases.get(i));
             }
+
+            cluster.kill(single);
+            cluster.start(single, THIS_BUILD);
         });
     }
 
+    /* These versions let an entry use more memory than a small heap has. Only the member that proposes the entry protects the cluster. */
     @ParameterizedTest
-    @MethodSource("firstTwo")
-    void anUpgradedMemberAdmitsNothingThatEndsTheOthers(Release earlier) throws Exception {
+    @CsvSource({"1, LARGE_VALUES", "2, LONG_KEYS"})
+    void smallMembersOutlastLargeRequestsWhileAMemberIsDown(int version, BulkKeys.Shape shape)
+            throws Exception {
+        Release earlier = Release.withVersion(version);
         MixedCluster.run(folder, earlier, List.of(SMALL, SMALL, SMALL), List.of(), cluster -> {
-            MemberProcess upgraded = cluster.members().getFirst();
-            upgrade(cluster, upgraded, THIS_BUILD);
-            BulkKeys keys = BulkKeys.put(cluster, upgraded, BulkKeys.Shape.LARGE_VALUES);
+            MemberProcess receiver = cluster.members().getFirst();
+            cluster.stopAll();
+            cluster.start(cluster.members().subList(0, 2), THIS_BUILD);
+            BulkKeys keys = BulkKeys.put(cluster, receiver, shape);
 
-            keys.compare(upgraded);
-            cluster.assertAgreement();
-            keys.delete(upgraded);
-            keys.fill(upgraded);
-            assertThat(keys.revoke(upgraded)).as("the lease is revoked").isTrue();
+            keys.compare(receiver);
+            keys.delete(receiver);
+            keys.fill(receiver);
+            keys.revoke(receiver);
+            cluster.assertNoPointOfNoReturn();
+
+            cluster.start(cluster.members().getLast(), THIS_BUILD);
+            cluster.awaitVersion(earlier, THIS_BUILD);
         });
     }
 
@@ -165,7 +233,7 @@ class OlderUpgradesIT {
         });
     }
 
-    private static void upgrade(MixedCluster cluster, List<MemberProcess> members, Release release)
+    private static void roll(MixedCluster cluster, List<MemberProcess> members, Release release)
             throws IOException, InterruptedException {
         for (MemberProcess member : members) {
             upgrade(cluster, member, release);
@@ -178,14 +246,12 @@ class OlderUpgradesIT {
         cluster.start(member, release);
     }
 
-    private static void replaceDisk(MixedCluster cluster, MemberProcess member)
-            throws IOException, InterruptedException {
-        cluster.stop(member);
-        cluster.wipe(member);
-        cluster.start(member, THIS_BUILD);
+    /* A repair would hide that the member cannot use its directory. */
+    private static void assertNoRepairs(MixedCluster cluster) {
+        assertThat(cluster.members()).extracting(MixedCluster::repairCount).containsOnly(0L);
     }
 
-    /** Asserts that the cluster uses the version of {@code release}. All members must know that version. */
+    /** Asserts that the cluster uses the version of {@code release}. All running members must know that version. */
     private static void assertAppliesBy(Release release, MixedCluster cluster,
             LargeRequests requests) {
         cluster.assertAgreement(); // Each member has then applied the entry that raised the version.
@@ -196,15 +262,6 @@ class OlderUpgradesIT {
             assertThat(requests.deepTransaction(receiver)).as("a deep transaction is carried out")
                     .isTrue();
         }
-        cluster.assertAgreement();
-    }
-
-    /* While the members' versions differ, the receiver may also refuse a request for the sake of the others. The ledger checks either
-     * outcome. */
-    private static void sendWhatVersionsApplyDifferently(MixedCluster cluster,
-            LargeRequests requests, MemberProcess receiver) {
-        requests.repeatedCompares(receiver);
-        requests.deepTransaction(receiver);
         cluster.assertAgreement();
     }
 }

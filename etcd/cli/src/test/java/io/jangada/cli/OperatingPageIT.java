@@ -343,13 +343,12 @@ class OperatingPageIT {
         assertAllRan(test);
     }
 
-    /** The release has an older version than this build, so the leader logs the line that the page quotes. */
     @Test
     @Tag("older-upgrades")
     @Runs(UPGRADING)
     @Timeout(value = 1, unit = TimeUnit.HOURS) // It may have to build the release.
-    void clusterOfAnOlderVersionIsUpgraded(TestInfo test) throws Exception {
-        Release older = Release.withVersion(Release.THIS_BUILD.version() - 1);
+    void clusterOfTheLastReleaseIsUpgraded(TestInfo test) throws Exception {
+        Release older = Release.last();
         String start = command(STARTING, "jangada server --name m1");
         machines.forEach(machine -> machine.install(older.launcher()));
         start(start, 1, 2, 3);
@@ -363,10 +362,6 @@ class OperatingPageIT {
             restartWith(Release.THIS_BUILD, machine, start);
         }
 
-        String raised = page.quoted(UPGRADING,
-                "all members know a newer version, and the cluster uses it from now on");
-        Cluster.await(raised, 120, () -> machines(1, 2, 3).stream()
-                .anyMatch(machine -> machine.logged().contains(raised)));
         assertEachHasAllWrites(1, 2, 3);
         assertAllRan(test);
     }

@@ -80,11 +80,13 @@ class PeerTlsIT {
     @CsvSource({"https, http, 0", "https, http, 1", "https, http, 3", "http, https, 3"})
     void upgradeAndRollbackChangeNoLink(String spoken, String stored, int wrongCount)
             throws Exception {
-        Release earlier = Release.named("0.6.0");
-        found(earlier, spoken);
+        found(Release.named("0.6.0"), spoken); // The last release that ignores the stored schemes.
         members.stream().limit(wrongCount).forEach(member -> update(member, stored));
+        members.forEach(Member::put);
+        members.forEach(Member::stop);
+        found(Release.THIS_BUILD, spoken);
         try (Writer writer = new Writer()) {
-            for (Release release : List.of(Release.THIS_BUILD, earlier)) {
+            for (Release release : List.of(Release.last(), Release.THIS_BUILD)) {
                 for (Member member : members) {
                     writer.avoid(member);
                     member.stop();

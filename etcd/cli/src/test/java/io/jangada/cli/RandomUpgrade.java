@@ -2,7 +2,6 @@
 package io.jangada.cli;
 
 import static io.jangada.cli.Release.THIS_BUILD;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.cli.BulkKeys.Shape;
 import io.jangada.cli.MixedCluster.Heap;
@@ -18,14 +17,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * One rolling upgrade of three members, with faults and large requests between its steps. The seed decides the steps, but not their timing.
- * For one thread.
- *
- * <p>The steps avoid two faults of the first two releases that no later release can repair. Both end members with a small heap:
- * <ul>
- * <li>Such a release admits requests that need more memory. It looks only at its own heap, and 0.2.0 also counts too little for long keys.
- * <li>It holds all entries that it has not applied in memory. So it cannot catch up with the bulk from an empty disk.
- * </ul>
+ * One upgrade of three members, with faults and large requests between its steps. It is a rolling upgrade, unless the release is too old
+ * for that. The seed decides the steps, but not their timing. For one thread.
  */
 final class RandomUpgrade {
     private static final int MEMBER_COUNT = 3;
@@ -52,7 +45,7 @@ final class RandomUpgrade {
         Optional<Shape> bulk = random.nextInt(4) == 0
                 ? Optional.of(pick(random, List.of(Shape.values())))
                 : Optional.empty();
-        // The first two releases cannot revoke a lease with so many keys in a small heap.
+        // The first two releases may need more than a small heap for so many keys.
         boolean hasSmallHeaps = bulk.map(shape -> shape != Shape.MANY_KEYS)
                 .orElseGet(() -> random.nextInt(3) == 0);
         List<Heap> heaps = Stream.concat(Stream.of(Heap.SMALL),
@@ -73,7 +66,11 @@ final class RandomUpgrade {
 
     private void upgradeAll(Optional<BulkKeys> bulk) throws IOException, InterruptedException {
         do {
-            upgrade(any(member -> !cluster.isUpgraded(member)));
+            if (earlier.isTooOld()) {
+                upgradeAtOnce();
+            } else {
+                upgrade(any(member -> !cluster.isUpgraded(member)));
+            }
             if (isComplete()) {
                 cluster.awaitVersion(earlier, THIS_BUILD);
             }
@@ -82,20 +79,32 @@ final class RandomUpgrade {
             // A fault could hide a difference, since a wiped member gets the state of another.
             cluster.assertAgreement();
             cluster.awaitReady();
-            Predicate<MemberProcess> oldMayBeWiped = member -> bulk.isEmpty()
-                    || cluster.heap(member) != Heap.SMALL;
-            maybeFault(oldMayBeWiped);
-            maybeGoBack(oldMayBeWiped);
+            maybeFault();
+            maybeGoBack();
         } while (!isComplete());
-        bulk.ifPresent(keys -> assertThat(keys.revoke(any(cluster::isUpgraded))).isTrue());
+        bulk.ifPresent(keys -> keys.revoke(anyMember()));
     }
 
     private boolean isComplete() {
         return cluster.members().stream().allMatch(cluster::isUpgraded);
     }
 
+    private void upgradeAtOnce() throws IOException, InterruptedException {
+        for (MemberProcess member : cluster.members()) {
+            stopOrKill(member);
+        }
+        maybeHarm(anyMember());
+        cluster.start(cluster.members(), THIS_BUILD);
+    }
+
     private void upgrade(MemberProcess member) throws IOException, InterruptedException {
         end(member);
+        maybeHarm(member);
+        cluster.start(member, THIS_BUILD);
+    }
+
+    /** May wipe the stopped {@code member}, or interrupt its first start with this build. */
+    private void maybeHarm(MemberProcess member) throws IOException, InterruptedException {
         switch (random.nextInt(4)) {
             case 0 -> cluster.wipe(member);
             case 1 -> {
@@ -106,25 +115,28 @@ final class RandomUpgrade {
             default -> {
             }
         }
-        cluster.start(member, THIS_BUILD);
     }
 
     /** Stops or kills {@code member}. The others must go on serving. */
     private void end(MemberProcess member) throws InterruptedException {
+        stopOrKill(member);
+        cluster.awaitWrites();
+    }
+
+    private void stopOrKill(MemberProcess member) throws InterruptedException {
         if (random.nextBoolean()) {
             cluster.stop(member);
         } else {
             cluster.kill(member);
         }
-        cluster.awaitWrites();
     }
 
     private void sendLargeRequests() {
         if (random.nextBoolean()) {
-            requests.repeatedCompares(any(member -> true));
+            requests.repeatedCompares(anyMember());
         }
-        requests.deepTransaction(any(member -> cluster.release(member).version() > 1));
-        MemberProcess receiver = any(member -> true);
+        requests.deepTransaction(anyMember());
+        MemberProcess receiver = anyMember();
         switch (random.nextInt(3)) {
             case 0 -> requests.largestPut(receiver);
             case 1 -> requests.widestTransaction(receiver);
@@ -133,7 +145,7 @@ final class RandomUpgrade {
     }
 
     private void sendBulkRequest(BulkKeys keys) {
-        MemberProcess receiver = any(this::mayReceiveBulk);
+        MemberProcess receiver = anyMember();
         if (keys.shape() == Shape.MANY_KEYS && random.nextBoolean()) {
             keys.revoke(receiver);
         } else if (random.nextBoolean()) {
@@ -145,14 +157,8 @@ final class RandomUpgrade {
         }
     }
 
-    private boolean mayReceiveBulk(MemberProcess member) {
-        return cluster.isUpgraded(member)
-                || cluster.members().stream().noneMatch(one -> cluster.heap(one) == Heap.SMALL);
-    }
-
-    private void maybeFault(Predicate<MemberProcess> oldMayBeWiped)
-            throws IOException, InterruptedException {
-        MemberProcess victim = any(member -> true);
+    private void maybeFault() throws IOException, InterruptedException {
+        MemberProcess victim = anyMember();
         Release release = cluster.release(victim);
         switch (random.nextInt(10)) {
             case 0, 1 -> {
@@ -161,9 +167,7 @@ final class RandomUpgrade {
             }
             case 2, 3 -> {
                 end(victim);
-                if (release.equals(THIS_BUILD) || oldMayBeWiped.test(victim)) {
-                    cluster.wipe(victim);
-                }
+                cluster.wipe(victim);
                 cluster.start(victim, release);
             }
             case 4 -> killAll();
@@ -184,16 +188,17 @@ final class RandomUpgrade {
         cluster.awaitReady();
     }
 
-    private void maybeGoBack(Predicate<MemberProcess> oldMayBeWiped)
-            throws IOException, InterruptedException {
+    private void maybeGoBack() throws IOException, InterruptedException {
         if (!hasGoneBack && !isComplete() && random.nextInt(5) == 0) {
             hasGoneBack = true;
             MemberProcess member = any(cluster::isUpgraded);
-            if (oldMayBeWiped.test(member)) { // The way back may need an empty disk.
-                end(member);
-                cluster.goBack(member, earlier);
-            }
+            end(member);
+            cluster.start(member, earlier);
         }
+    }
+
+    private MemberProcess anyMember() {
+        return pick(random, cluster.members());
     }
 
     private MemberProcess any(Predicate<MemberProcess> condition) {

@@ -13,7 +13,7 @@ import java.util.Map;
  * A program that a member can run: a release of {@code config/releases.txt}, or this build. Each method builds the releases that it returns,
  * unless the cache has them. Immutable.
  *
- * @param name the short name of its commit
+ * @param name such as 0.5.0
  * @param version its {@link Applier#VERSION}
  * @param launcher its {@code bin/jangada}
  */
@@ -23,21 +23,25 @@ record Release(String name, int version, Path launcher) {
             Path.of(Program.path()));
 
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final int NAME_LENGTH = 8;
+    private static final String OLDEST_PEER = "0.7.0";
 
     /** A line of the list. */
     private record Listed(String commit, int version, String name) {
         Release build() throws IOException, InterruptedException {
             var cache = new ReleaseCache(ROOT, System.getProperty("jangada.releases", ""),
                     Map.of());
-            return new Release(commit.substring(0, NAME_LENGTH), version,
-                    cache.distribution(commit).resolve("bin/jangada"));
+            return new Release(name, version, cache.distribution(commit).resolve("bin/jangada"));
         }
     }
 
     /** The last release. It may have the version of this build. */
     static Release last() throws IOException, InterruptedException {
         return listed().getLast().build();
+    }
+
+    /** The oldest release that can be in one cluster with this build. */
+    static Release oldestPeer() throws IOException, InterruptedException {
+        return named(OLDEST_PEER);
     }
 
     /** The first release with this {@code version}. */
@@ -71,6 +75,12 @@ record Release(String name, int version, Path launcher) {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.split(" ", 3))
                 .map(words -> new Listed(words[0], Integer.parseInt(words[1]), words[2])).toList();
+    }
+
+    /** Whether this build refuses peers that run this release. */
+    boolean isTooOld() throws IOException {
+        List<String> names = names();
+        return names.subList(0, names.indexOf(OLDEST_PEER)).contains(name);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.harness.LoggedProcess;
 import io.jangada.network.Network;
 import java.net.URI;
 import java.nio.file.Files;
@@ -122,9 +123,10 @@ class RowsOfVotesIT {
     /** The first two releases differ in how deeply they let transactions nest, and their logs do not say which one wrote them. */
     @Row.Slow
     @Row("needs a snapshot")
-    void beginsBesideAnEarlierRelease(Scene scene) throws Exception {
+    void beginsWithTheLogOfAnEarlierRelease(Scene scene) throws Exception {
         List<MemberProcess> members = scene.processes(3).members();
-        for (MemberProcess member : members.subList(0, 2)) {
+        List<MemberProcess> founders = members.subList(0, 2);
+        for (MemberProcess member : founders) {
             member.launcher(Release.withVersion(2).launcher());
             member.start();
         }
@@ -138,6 +140,14 @@ class RowsOfVotesIT {
         TxnRequest request = deep.build();
         assertThrows(StatusRuntimeException.class, () -> old.kv(60_000).txn(request),
                 "the answer is too deep for this client");
+        for (MemberProcess member : founders) {
+            member.kill();
+            member.launcher(Release.THIS_BUILD.launcher());
+        }
+        for (MemberProcess member : founders) {
+            member.start();
+        }
+        founders.forEach(member -> member.awaitLogged(LoggedProcess.READY));
 
         members.getLast().start();
 

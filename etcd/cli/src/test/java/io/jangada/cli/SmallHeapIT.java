@@ -38,7 +38,7 @@ class SmallHeapIT {
                     cluster.members().forEach(cluster.ledger()::assertKeptBy);
 
                     keys.fill(large);
-                    assertThat(keys.revoke(large)).as("the lease is revoked").isTrue();
+                    keys.revoke(large);
                     cluster.assertNoPointOfNoReturn();
                 });
     }

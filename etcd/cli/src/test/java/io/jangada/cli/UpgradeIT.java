@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import static io.jangada.cli.MixedCluster.Heap.DEFAULT;
 import static io.jangada.cli.Release.THIS_BUILD;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,8 +15,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A rolling upgrade from the real program of a release, and the way back. The cluster is under load, and has users, leases and
- * watchers, or loses disks. {@link MixedCluster#run} ends the test with the checks of hashes and acknowledged writes.
+ * A rolling upgrade from the real program of the last release, and the rollback. The cluster uses mTLS between its members and is under
+ * load. It has users, leases and watchers, or loses disks. {@link MixedCluster#run} ends the test with the checks of hashes and
+ * acknowledged writes.
  */
 @Tag("thorough")
 class UpgradeIT {
@@ -27,42 +27,31 @@ class UpgradeIT {
     @Test
     void usersLeasesAndWatchersOutlastAnUpgradeAndTheWayBack(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        upgradeAndGoBack(folder, Release.last());
-    }
-
-    /** That release speaks an older version of the peer messages. */
-    @Test
-    @Tag("older-upgrades")
-    void usersLeasesAndWatchersOutlastAnUpgradeFromTheLastReleaseWithoutBindings(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        upgradeAndGoBack(folder, Release.named("0.5.0"));
-    }
-
-    /** Version 4 has changed the rules for permissions. */
-    @Test
-    @Tag("older-upgrades")
-    void usersLeasesAndWatchersOutlastAnUpgradeFromVersionThree(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        upgradeAndGoBack(folder, Release.withVersion(3));
-    }
-
-    @Test
-    void eachReleaseRepairsTheOtherAndARollbackKeepsTheRepair(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        repairAndRollBack(folder, Release.last());
-    }
-
-    /** That release does not bind a repaired member to its new log. */
-    @Test
-    @Tag("older-upgrades")
-    void repairsWorkBesideTheLastReleaseWithoutBindings(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
-        repairAndRollBack(folder, Release.named("0.5.0"));
+        Release earlier = Release.last();
+        MixedCluster.runWithPeerTls(folder, earlier, FLAGS, cluster -> {
+            List<MemberProcess> members = cluster.members();
+            TwoUsers.add(cluster, members.getFirst());
+            try (var clients = new Clients(cluster)) {
+                // If this build has a newer version, the way back ends with the upgrade of the last member.
+                boolean isNewer = THIS_BUILD.version() > earlier.version();
+                List<MemberProcess> returning = isNewer ? members.subList(0, 2) : members;
+                roll(cluster, clients, returning, THIS_BUILD);
+                roll(cluster, clients, returning, earlier);
+                if (isNewer) {
+                    roll(cluster, clients, members, THIS_BUILD);
+                    cluster.awaitVersion(earlier, THIS_BUILD);
+                }
+                clients.finish();
+            }
+        });
     }
 
     /* During each repair, both peers run the same release. So the test knows the leader's release. */
-    private static void repairAndRollBack(Path folder, Release earlier) throws Exception {
-        MixedCluster.run(folder, earlier, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
+    @Test
+    void eachReleaseRepairsTheOtherAndARollbackKeepsTheRepair(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        Release earlier = Release.last();
+        MixedCluster.runWithPeerTls(folder, earlier, FLAGS, cluster -> {
             MemberProcess repaired = cluster.members().get(0);
             MemberProcess second = cluster.members().get(1);
             MemberProcess third = cluster.members().get(2);
@@ -122,25 +111,6 @@ class UpgradeIT {
         cluster.lead(others.getLast()); // It may lead already.
         others.forEach(cluster::lead);
         cluster.start(member, release);
-    }
-
-    private static void upgradeAndGoBack(Path folder, Release earlier) throws Exception {
-        MixedCluster.run(folder, earlier, List.of(DEFAULT, DEFAULT, DEFAULT), FLAGS, cluster -> {
-            List<MemberProcess> members = cluster.members();
-            TwoUsers.add(cluster, members.getFirst());
-            try (var clients = new Clients(cluster)) {
-                // If this build has a newer version, the way back ends with the upgrade of the last member.
-                boolean isNewer = THIS_BUILD.version() > earlier.version();
-                List<MemberProcess> returning = isNewer ? members.subList(0, 2) : members;
-                roll(cluster, clients, returning, THIS_BUILD);
-                roll(cluster, clients, returning, earlier);
-                if (isNewer) {
-                    roll(cluster, clients, members, THIS_BUILD);
-                    cluster.awaitVersion(earlier, THIS_BUILD);
-                }
-                clients.finish();
-            }
-        });
     }
 
     /* The first member is killed, so that the other program applies its log. All members keep their directories. */
