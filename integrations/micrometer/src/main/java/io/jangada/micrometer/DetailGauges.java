@@ -27,7 +27,7 @@ final class DetailGauges implements RaftObserver {
             GroupProblem.REMOVED, GroupProblem.NO_STATE, GroupProblem.NO_LEADER,
             GroupProblem.LOST_DATA, GroupProblem.DISK_FULL, GroupProblem.DISK_HANGS,
             GroupProblem.LOG_UNREADABLE, GroupProblem.DISK_LOW, GroupProblem.SAVE_FAILED,
-            GroupProblem.OUTNUMBERED, GroupProblem.NO_PROGRESS,
+            GroupProblem.OUTNUMBERED, GroupProblem.NO_PROGRESS, GroupProblem.OLDER_PEER,
             GroupProblem.APPLY_HANGS, GroupProblem.APPLY_BLOCKED, GroupProblem.MEMBERS_DIFFER);
 
     private final MeterRegistry registry;

@@ -38,6 +38,8 @@ public interface GroupProblem {
     String APPLY_BLOCKED = "apply-blocked";
     /** A comparison by this member has found different states, and no later one has cleared those members. Or the founders got different first states. */
     String MEMBERS_DIFFER = "members-differ";
+    /** This member ignores another member, which runs a release older than 0.7.0. */
+    String OLDER_PEER = "older-peer";
     /** A quorum cannot rely on a voter. Only a client's survey of the hosts reports this. */
     String VOTER_MISSING = "voter-missing";
     /** Too many voters are missing for a quorum. Only a client's survey of the hosts reports this. */

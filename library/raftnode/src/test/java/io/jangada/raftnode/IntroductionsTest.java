@@ -21,6 +21,7 @@ import io.jangada.raftnode.protocol.internal.Skips;
 import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.VotingRight;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,19 +89,24 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,
-                GroupSet.NONE, 0, Skips.NONE, true, false, false, Stalls.NONE, false, 0)
-                .encode();
+                GroupSet.NONE, 0, Skips.NONE, true, false, true, Stalls.NONE, true,
+                ProtocolVersion.CURRENT.number()).encode();
+    }
+
+    /** The introduction of the run that sends the replies below. */
+    static Bytes introduction() {
+        return introduction(FIRST, Run.NONE, GroupSet.NONE, Map.of());
     }
 
     static Bytes reply(Run known, boolean isAlive, long group) {
         return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of(), Map.of(), Run.NONE, GroupSet.ANY).encode();
+                Set.of(), Map.of(), Map.of(), FIRST, GroupSet.ANY).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
         return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(group, new Electorate(1, voters)), Map.of(), Run.NONE, GroupSet.ANY)
+                Map.of(group, new Electorate(1, voters)), Map.of(), FIRST, GroupSet.ANY)
                 .encode();
     }
 
@@ -113,6 +119,8 @@ class IntroductionsTest {
     }
 
     private void answer(Run known, boolean isAlive) {
+        two.sendNote(1, introduction());
+        run(Duration.ofMillis(1));
         two.sendNote(1, reply(known, isAlive, 1));
         run(Duration.ofMillis(500));
     }
@@ -148,6 +156,7 @@ class IntroductionsTest {
 
     @Test
     void aMemberIgnoresUnreadableMessagesAndHandlesTheNextOne() {
+        two.sendNote(1, introduction());
         Bytes answer = reply(lastReport().run(), false, 1);
         two.sendNote(1, Bytes.EMPTY);
         two.sendNote(1, Bytes.wrap(new byte[]{-1}).concat(answer.slice(1, answer.size())));
@@ -155,11 +164,9 @@ class IntroductionsTest {
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isFalse();
 
-        // No bindings, no run of the sender, and no used groups.
-        Bytes knownFields = Bytes
-                .wrap(new byte[Integer.BYTES + 2 * Long.BYTES + 1 + Integer.BYTES]);
+        Bytes noUsedGroups = Bytes.wrap(new byte[1 + Integer.BYTES]);
         two.sendNote(1,
-                answer.concat(knownFields).concat(Bytes.utf8("a field of a later version")));
+                answer.concat(noUsedGroups).concat(Bytes.utf8("a field of a later version")));
         run(Duration.ofSeconds(1));
         assertThat(cluster.node(1).status().votes()).isTrue();
     }
@@ -234,6 +241,10 @@ class IntroductionsTest {
         }
         Bytes nothing = reply(Run.NONE, false, 1);
         five.loops.runFor(Duration.ofMillis(500));
+        for (Network peer : peers) {
+            peer.sendNote(1, introduction());
+        }
+        five.loops.runFor(Duration.ofMillis(1));
         peers[0].sendNote(1, nothing);
         five.loops.runFor(Duration.ofSeconds(2));
         assertThat(heard[0].messages).last().isInstanceOfSatisfying(Introduction.class,
@@ -245,31 +256,6 @@ class IntroductionsTest {
             assertThat(one.messages).last().isInstanceOfSatisfying(Introduction.class,
                     note -> assertThat(note.report().votes(1)).isTrue());
         }
-    }
-
-    @Test
-    void aGroupThatIsStartedAsksForItselfAlone() throws Exception {
-        introduce(FIRST, GroupSet.NONE, EntryId.ZERO); // An earlier release, which gets no pages.
-        answer(Run.NONE, false);
-        run(PATIENCE);
-        listener.messages.clear();
-        cluster.startGroup(1, 2, GroupStart.NEW);
-        run(Duration.ofMillis(500));
-        assertThat(listener.messages).hasSizeGreaterThan(4)
-                .allSatisfy(message -> assertThat(message)
-                        .isInstanceOfSatisfying(Introduction.class, introduction -> {
-                            assertThat(introduction.report().asks().named()).containsExactly(2L);
-                            assertThat(introduction.report().votes(1)).isTrue();
-                            assertThat(introduction.report().votes(2)).isFalse();
-                        }));
-        answer(Run.NONE, false); // About group 1 only.
-        listener.messages.clear();
-        run(Duration.ofMillis(500));
-        assertThat(listener.messages).hasSizeGreaterThan(4);
-        two.sendNote(1, reply(Run.NONE, false, 2));
-        run(PATIENCE);
-        assertThat(listener.messages).last().isInstanceOfSatisfying(Introduction.class,
-                introduction -> assertThat(introduction.report().votes(2)).isTrue());
     }
 
     @Test
@@ -320,7 +306,7 @@ class IntroductionsTest {
             }));
             peer.start(heard);
             to.loops.runFor(Duration.ofMillis(1));
-            peer.sendNote(member, introduction(FIRST, Run.NONE, GroupSet.NONE, Map.of()));
+            peer.sendNote(member, introduction());
             to.loops.runFor(Duration.ofMillis(1));
             if (id < first + count - 1) {
                 peer.close();

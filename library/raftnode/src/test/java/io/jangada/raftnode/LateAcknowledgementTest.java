@@ -9,8 +9,6 @@ import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.GroupSet;
-import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -102,8 +99,7 @@ class LateAcknowledgementTest {
     private void introduce(Network peer) throws IOException {
         peer.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
-        peer.sendNote(1,
-                IntroductionsTest.introduction(new Run(1, 1), Run.NONE, GroupSet.NONE, Map.of()));
+        peer.sendNote(1, IntroductionsTest.introduction());
         peer.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L, 3L)));
     }
 

@@ -102,6 +102,7 @@ class UpgradeTest {
         cluster.start(1, GroupStart.NEW);
         two.start(new IntroductionsTest.Listener());
         cluster.loops.runFor(Duration.ofMillis(100));
+        two.sendNote(1, IntroductionsTest.introduction());
         two.sendNote(1, IntroductionsTest.foundersReply(GROUP, Set.of(1L, 2L)));
         AtomicReference<Throwable> why = new AtomicReference<>();
         cluster.node(1).addObserver(new RaftObserver() {

@@ -160,6 +160,7 @@ public final class Diagnosis implements GroupPart {
                             ? "the member's disk is full: free some space"
                             : "the disks of too many other members are full: free some space on them"));
         }
+        addOlderPeers(problems);
         addStalls(raft, problems);
         status.difference()
                 .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
@@ -188,6 +189,15 @@ public final class Diagnosis implements GroupPart {
         } else {
             firstEntries.explainWait(status.leader())
                     .ifPresent(why -> problems.add(new Problem(GroupProblem.NO_STATE, why)));
+        }
+    }
+
+    private void addOlderPeers(List<GroupProblem> problems) {
+        List<Long> older = peers.runningOlder().stream().filter(group.members()::contains).toList();
+        if (!older.isEmpty()) {
+            problems.add(new Problem(GroupProblem.OLDER_PEER,
+                    "the member ignores the members " + Comparisons.hex(older)
+                            + ", which run a release older than 0.7.0: " + Peers.UPGRADE_ADVICE));
         }
     }
 

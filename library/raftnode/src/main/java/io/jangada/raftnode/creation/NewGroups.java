@@ -90,7 +90,7 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
         if (!silent.isEmpty()) {
             throw refusal(group,
                     "hosts " + hex(silent) + " did not respond, and may have the group's data."
-                            + " Start those hosts, and upgrade any that run release 0.5.0 or older. If a host is"
+                            + " Start those hosts, and upgrade any that run a release older than 0.7.0. If a host is"
                             + " permanently lost, and only then, remove it from all groups");
         }
         return new Declaration(planId(group, generation, answers), generation,
@@ -204,6 +204,9 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
     }
 
     private CompletableFuture<Bytes> ask(long peer, LongFunction<PeerMessage> question) {
+        if (!peers.isAccepted(peer)) {
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        }
         return questions.ask(peer, question, ANSWER_WITHIN).thenApply(
                 result -> result instanceof AskResult.Answered(Bytes body) ? body : Bytes.EMPTY);
     }

@@ -185,6 +185,13 @@ public final class RecoveryPlanner {
     }
 
     private void decide(Survey survey) {
+        List<Long> older = peers.runningOlder();
+        if (!older.isEmpty()) {
+            refuse("members " + older.stream().map(Long::toHexString).toList()
+                    + " may have the group's data, but run a release older than 0.7.0: "
+                    + Peers.UPGRADE_ADVICE);
+            return;
+        }
         if (group.isStopped()) {
             failWith(atRest.apply(() -> {
                 decideAtRest(survey);

@@ -212,6 +212,7 @@ public final class Introductions {
     public void receive(long peer, Introduction introduction, Consumer<PeerMessage> reply) {
         Report report = introduction.report();
         Set<Long> changed = losses.remember(peer, report);
+        boolean isFirst = !peers.isAccepted(peer);
         peers.introduced(peer, introduction);
         nodeLoop.execute(() -> {
             reportsChanged(peer, changed);
@@ -222,6 +223,9 @@ public final class Introductions {
                         reply);
             }
             losses.receiveReport(peer, report, reply);
+            if (isFirst) {
+                losses.countEarlyAnswers(peer);
+            }
             skips.compare(peer, introduction.skips());
         });
     }

@@ -98,8 +98,7 @@ public final class LossDetection {
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, id) -> group.level(level, event), losses, bindings,
-                witnesses::knowsMissingRun,
-                scope::covers);
+                peers::isAccepted, witnesses::knowsMissingRun, scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
@@ -184,6 +183,12 @@ public final class LossDetection {
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);
+    }
+
+    /** Counts the answers that have overtaken the first introduction of {@code peer}. */
+    void countEarlyAnswers(long peer) {
+        groups.stream().filter(group -> group.votingRight().hasAnswerOf(peer))
+                .map(ReportedGroup::id).sorted().forEach(check::update);
     }
 
     void receivePage(long peer, ReportPage page, Consumer<PeerMessage> reply) {

@@ -28,7 +28,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Passes all that the network delivers to the part of the host that handles it. The network's threads call it. */
+/**
+ * Passes all that the network delivers to the part of the host that handles it. The network's threads call it.
+ *
+ * <p>It drops everything from a peer that is {@linkplain Peers#isTooOld too old}. Before a peer's first introduction, its release is
+ * unknown, so its Raft messages and snapshots are dropped too. Its replies still pass: a second process with this member's ID gets nothing
+ * else, and must learn from them that it has to stop. They give no right to vote until the introduction has arrived.
+ */
 record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLoop, Peers peers,
         Heartbeats heartbeats, Introductions introductions, Questions questions,
         LeaderBalancer balancer, UnknownGroups unknownGroups, NewGroups newGroups,
@@ -36,6 +42,9 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
 
     @Override
     public boolean receive(long group, Message sent) {
+        if (!peers.isAccepted(sent.from())) {
+            return !peers.isTooOld(sent.from()); // Entries have their own connection, and may overtake the introduction.
+        }
         RunningNode<?> node = groups.get(group);
         if (node == null || !node.isOpen()) {
             unknownGroups.heard(group, sent.from());
@@ -47,13 +56,17 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     @Override
     public void note(long from, Bytes note, Consumer<Bytes> reply) {
         removals.heard(from);
-        PeerMessage.decode(note).ifPresent(
-                message -> handle(from, message, answer -> reply.accept(answer.encode())));
+        PeerMessage.decode(note).filter(
+                message -> message instanceof PeerMessage.Introduction || !peers.isTooOld(from))
+                .ifPresent(
+                        message -> handle(from, message, answer -> reply.accept(answer.encode())));
     }
 
     /** {@code reply} reaches the process that sent the message, even if two processes run as the member {@code from}. */
     private void handle(long from, PeerMessage message, Consumer<PeerMessage> reply) {
         switch (message) {
+            case PeerMessage.Introduction older when older.isTooOld() ->
+                peers.introduced(from, older);
             case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
             case PeerMessage.HostHeartbeat heartbeat -> heartbeats.receive(from, heartbeat);
             case PeerMessage.ReportAnswer answer -> introductions.receive(from, answer);
@@ -149,7 +162,9 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
 
     @Override
     public void removedBy(long peer) {
-        removals.refusedBy(peer);
+        if (!peers.isTooOld(peer)) {
+            removals.refusedBy(peer);
+        }
     }
 
     @Override
@@ -164,7 +179,9 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     public Optional<SnapshotSink> openSnapshot(long group, long from, SnapshotOffer offer)
             throws IOException {
         Optional<RunningNode<?>> node = group(group);
-        return node.isEmpty() ? Optional.empty() : node.get().gate().openSnapshot(from, offer);
+        return node.isEmpty() || !peers.isAccepted(from)
+                ? Optional.empty()
+                : node.get().gate().openSnapshot(from, offer);
     }
 
     private void post(long group, GroupEvent event) {

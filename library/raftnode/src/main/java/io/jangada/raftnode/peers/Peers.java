@@ -14,6 +14,8 @@ import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Stalls;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,11 +43,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A peer that has left may return under its ID while this host lags, and may then be its only way to catch up. So the network refuses
  * nobody, unless the application promises that {@linkplain #makeRemovalsFinal removals are final}.
  *
+ * <p>A peer's introduction names its protocol version. While the latest one is {@linkplain #isTooOld too old}, the peer counts as
+ * unreachable. It may well have data, so a caller that concludes something from a peer's silence must check {@link #runningOlder} first.
+ *
  * <p>Thread-safe: one lock for all changes of the table and of the {@link AddressBook}, which come from the node loop and from the threads
  * that start groups. Each change publishes a {@link View}, so readers take no lock. The introductions need none either.
  */
 public final class Peers {
+    /** What an operator must do about a peer that is {@linkplain #isTooOld too old}. */
+    public static final String UPGRADE_ADVICE = "upgrade the cluster through 0.7.0, or stop all members and upgrade them together";
+
     static final int STRANGERS_MAX = 512;
+    private static final Logger LOGGER = System.getLogger(Peers.class.getName());
+    /** How long a peer counts as running after its last introduction. Every release sends one each second. */
+    private static final long RUNNING_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int DOUBT_SECONDS = 2;
     private static final int FORGET_SECONDS = 30;
 
@@ -112,8 +123,9 @@ public final class Peers {
         return book;
     }
 
+    /** Whether the network reaches {@code peer}, and this host does not ignore it as {@linkplain #isTooOld too old}. */
     public boolean isConnected(long peer) {
-        return network.isConnected(peer);
+        return network.isConnected(peer) && !isTooOld(peer);
     }
 
     public void send(long peer, PeerMessage message) {
@@ -133,18 +145,44 @@ public final class Peers {
         table.forEach(action);
     }
 
-    /** Keeps the latest introduction of a peer. */
+    /** Keeps the latest introduction of a peer, and logs when this host begins or ceases to refuse its release. */
     public void introduced(long id, Introduction introduction) {
+        boolean wasTooOld = isTooOld(id);
         add(id).last = new Heard(introduction, clock.nanos());
+        if (introduction.isTooOld() && !wasTooOld) {
+            LOGGER.log(Level.ERROR, "refusing a peer that runs a release older than 0.7.0 peer="
+                    + Long.toHexString(id) + " hint=\"" + UPGRADE_ADVICE + "\"");
+        } else if (wasTooOld && !introduction.isTooOld()) {
+            LOGGER.log(Level.INFO,
+                    "accepting a peer that was upgraded peer=" + Long.toHexString(id));
+        }
     }
 
-    /** Null if the peer has not introduced itself. This is no Optional, because a leader calls it while it sends entries. */
+    /** Null unless the peer {@link #isAccepted}. This is no Optional, because a leader calls it while it sends entries. */
     public @Nullable Introduction introduction(long id) {
         Heard last = heard(id);
-        return last == null ? null : last.introduction();
+        return last == null || last.introduction().isTooOld() ? null : last.introduction();
     }
 
-    /** The age of the peer's {@link #introduction}. */
+    /** Whether {@code id} is this host, or a peer whose latest introduction names a release that this host talks to. */
+    public boolean isAccepted(long id) {
+        return id == memberId || introduction(id) != null;
+    }
+
+    /** Whether the peer's latest introduction names a release before 0.7.0. False if it has sent none. */
+    public boolean isTooOld(long id) {
+        Heard last = heard(id);
+        return last != null && last.introduction().isTooOld();
+    }
+
+    /** The peers that are {@linkplain #isTooOld too old} and still run, sorted. */
+    public List<Long> runningOlder() {
+        return table.keySet().stream()
+                .filter(id -> isTooOld(id) && introductionAgeNanos(id) < RUNNING_NANOS).sorted()
+                .toList();
+    }
+
+    /** The age of the peer's latest introduction. */
     public long introductionAgeNanos(long id) {
         Heard last = heard(id);
         return last == null ? Long.MAX_VALUE : clock.nanos() - last.atNanos();
@@ -231,7 +269,7 @@ public final class Peers {
     /** Lets a second pass. Node loop. */
     public synchronized void tick() {
         table.forEach((id, peer) -> {
-            peer.unreachableSeconds = id == memberId || isConnected(id)
+            peer.unreachableSeconds = id == memberId || network.isConnected(id)
                     ? 0
                     : peer.unreachableSeconds + 1;
             if (peer.unreachableSeconds >= FORGET_SECONDS && peer.groups.isEmpty()

@@ -82,6 +82,7 @@ public final class VotingRight {
     private final Bindings bindings;
     private final Binding storedBinding;
     private final long startIndex;
+    private final LongPredicate isAccepted;
     private final LongPredicate knowsMissingRun;
     private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
@@ -111,18 +112,21 @@ public final class VotingRight {
 
     /**
      * @param events learns when the state or the voters may have changed
+     * @param isAccepted whether a peer has shown a release that this member talks to; only then does its answer count
      * @param knowsMissingRun whether a peer has named a run that the directory does not remember
      * @param isCoveredByLoss see {@link LossScope#covers}
      */
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
             Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
-            LongPredicate knowsMissingRun, LongPredicate isCoveredByLoss) {
+            LongPredicate isAccepted, LongPredicate knowsMissingRun,
+            LongPredicate isCoveredByLoss) {
         this.start = start;
         this.group = start.config().group();
         this.membership = membership;
         this.events = events;
         this.levels = levels;
         this.losses = losses;
+        this.isAccepted = isAccepted;
         this.knowsMissingRun = knowsMissingRun;
         this.isCoveredByLoss = isCoveredByLoss;
         this.bindings = bindings;
@@ -319,7 +323,8 @@ public final class VotingRight {
     }
 
     private List<Long> silent(List<Long> voters) {
-        return voters.stream().filter(id -> id != start.member() && !answered.contains(id))
+        return voters.stream().filter(
+                id -> id != start.member() && !(answered.contains(id) && isAccepted.test(id)))
                 .toList();
     }
 

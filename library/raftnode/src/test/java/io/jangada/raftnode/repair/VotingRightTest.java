@@ -51,7 +51,7 @@ class VotingRightTest {
                 List.of(member(1), member(2), member(3))).build();
         return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false),
                 () -> membership, events::add, LogLevels.UNCHANGED, losses, bindings,
-                doubting::contains,
+                _ -> true, doubting::contains,
                 group -> losses.coversAllGroups);
     }
 

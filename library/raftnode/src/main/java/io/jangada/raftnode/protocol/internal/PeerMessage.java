@@ -122,6 +122,11 @@ public sealed interface PeerMessage {
             addresses = List.copyOf(addresses);
         }
 
+        /** Whether the sender runs a release that this member does not talk to. */
+        public boolean isTooOld() {
+            return protocolVersion < ProtocolVersion.OLDEST.number();
+        }
+
         /** Whether the sender handles {@code version}, which must be 6 or later. */
         public boolean knows(ProtocolVersion version) {
             return protocolVersion >= version.number();

@@ -18,11 +18,13 @@ public enum ProtocolVersion {
     V5,
     /** Release 0.6.0. */
     V6,
-    /** The release after 0.6.0. */
+    /** Release 0.7.0. */
     V7;
 
     /** The version of this release. */
     public static final ProtocolVersion CURRENT = V7;
+    /** The oldest version that a running member talks to. */
+    public static final ProtocolVersion OLDEST = V7;
 
     /** The version's number on the wire. */
     public int number() {
