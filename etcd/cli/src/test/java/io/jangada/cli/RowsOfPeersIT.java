@@ -103,6 +103,19 @@ class RowsOfPeersIT {
         scene.assertDiagnosed(away);
     }
 
+    @Row.Slow
+    @Row("refusing a peer that runs a release older than 0.7.0")
+    void peerIsTooOld(Scene scene) throws Exception {
+        List<MemberProcess> members = scene.processes(3).members();
+        members.getLast().launcher(Release.named("0.6.0").launcher());
+
+        for (MemberProcess member : members) {
+            member.start();
+        }
+
+        scene.assertDiagnosed(members.getFirst().clientEndpoint());
+    }
+
     /** The second release is the last one that knows no origins. */
     @Row.Slow
     @Row("protocol versions … but this member speaks …")

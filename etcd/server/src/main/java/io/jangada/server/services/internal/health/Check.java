@@ -114,7 +114,7 @@ public enum Check {
     /**
      * The peers' releases.
      *
-     * <p>Warning: A peer runs an older release, which does not support this member's newest data format.
+     * <p>Warning: A peer runs a release before 0.7.0, or does not support this member's newest data format.
      */
     VERSIONS("the members run different versions"),
     /**

@@ -10,11 +10,12 @@ import java.util.List;
  * Everything that a member has observed of itself, at the time {@code now}. Immutable.
  *
  * @param version the version of commands and state that the member knows
+ * @param hasTooOldPeer whether the member ignores a running peer because of its release
  * @param pause the latest long pause of the process within {@link History#MEMORY}; zero if there was none
  */
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
         QuorumFacts quorum, OriginFacts origin,
-        List<PeerFacts> peers, LagFacts lag, DiskFacts disk, StoreFacts store, StandbyFacts standby,
+        List<PeerFacts> peers, boolean hasTooOldPeer, LagFacts lag, DiskFacts disk, StoreFacts store, StandbyFacts standby,
         List<TlsFacts> tls,
         Duration pause, LoadFacts load) {
 
@@ -23,6 +24,11 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         List<Finding> found = new ArrayList<>(quorum.judge(name, id, electionTimeout));
         found.addAll(origin.judge(name));
         peers.forEach(peer -> found.addAll(peer.judge(name, version)));
+        if (hasTooOldPeer) {
+            found.add(Finding.warning(Check.VERSIONS,
+                    name + " refuses a peer that runs a release older than 0.7.0",
+                    "Upgrade the cluster through 0.7.0, or stop all members and upgrade them together."));
+        }
         found.addAll(lag.judge(name));
         found.addAll(disk.judge(name));
         found.addAll(store.judge(name));

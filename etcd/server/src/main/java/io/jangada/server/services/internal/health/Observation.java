@@ -2,6 +2,7 @@
 package io.jangada.server.services.internal.health;
 
 import io.jangada.raft.Status;
+import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
@@ -82,7 +83,7 @@ final class Observation {
         return new Facts(member.memberId(), member.config().name(), Applier.VERSION,
                 electionTimeout,
                 InstantSource.system().instant(), quorum(status, stored, nowNanos),
-                formerPeers.facts(), peers(stored.store()),
+                formerPeers.facts(), peers(stored.store()), hasTooOldPeer(),
                 lag(status, stored.store()),
                 new DiskFacts(condition.lacksRoom(), stored.rooms(),
                         Duration.ofNanos(condition.forcingNanos()),
@@ -142,6 +143,11 @@ final class Observation {
                 peer.isConnected() ? "" : peer.connection().lastFailure(), host.version(peer.id()),
                 peer.isConnected() ? trials.failure(PeerTrials.Link.of(peer)) : ""))
                 .sorted(Comparator.comparing(PeerFacts::name)).toList();
+    }
+
+    private boolean hasTooOldPeer() {
+        return member.node().details().problems().stream().map(GroupProblem::kind)
+                .anyMatch(GroupProblem.OLDER_PEER::equals);
     }
 
     private LagFacts lag(RaftStatus status, StoreFacts store) {

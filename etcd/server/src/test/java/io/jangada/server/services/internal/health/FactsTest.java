@@ -136,6 +136,13 @@ class FactsTest {
     }
 
     @Test
+    void refusedPeerIsAWarning() {
+        member.hasTooOldPeer = true;
+        assertThat(found()).containsExactly(
+                "warning versions: m1 refuses a peer that runs a release older than 0.7.0");
+    }
+
+    @Test
     void lagIsInEntriesOrInTime() {
         member.lag = new LagFacts(5_001, Duration.ZERO, false, Map.of("m3", 6_000L));
         assertThat(found()).containsExactly("warning lag: m1 is 5001 entries behind",

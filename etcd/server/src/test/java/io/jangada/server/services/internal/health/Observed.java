@@ -23,6 +23,7 @@ final class Observed {
     QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE);
     OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
+    boolean hasTooOldPeer;
     LagFacts lag = new LagFacts(5_000, Duration.ofMillis(4_999), false, Map.of("m2", 5_000L));
     DiskFacts disk = new DiskFacts(false, List.of(), Duration.ZERO, Duration.ZERO, false,
             List.of());
@@ -33,10 +34,8 @@ final class Observed {
     LoadFacts load = new LoadFacts(List.of(), List.of(), false, Optional.empty());
 
     Facts facts() {
-        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, origin, peers, lag, disk,
-                store,
-                standby,
-                tls, pause, load);
+        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, origin, peers,
+                hasTooOldPeer, lag, disk, store, standby, tls, pause, load);
     }
 
     static KnownCertificate own(String issuer, int daysLeft) {
