@@ -121,17 +121,18 @@ class NewClusterIT {
             succeeds(member.restore(file));
             member.start();
         }
-        Cluster.await("both sides to say why", SECONDS, () -> refusals(old) == 2
-                && restored.stream().allMatch(member -> refusals(member) == 1));
+        Cluster.await("both sides to say why", SECONDS, () -> refusals(old) == 4
+                && restored.stream().allMatch(member -> refusals(member) == 2));
         put(restored.getFirst(), "b", "restored");
         put(restored.getLast(), "c", "later");
 
         assertThat(Cluster.contents(restored.getLast()))
                 .isEqualTo(Map.of("a", "saved", "b", "restored", "c", "later"));
-        assertThat(members).extracting(NewClusterIT::refusals).containsExactly(1L, 1L, 2L);
+        assertThat(members).extracting(NewClusterIT::refusals).containsExactly(2L, 2L, 4L);
         assertThat(old.isAlive()).isTrue();
     }
 
+    /* A member logs the reason once for each direction of a link. */
     private static long refusals(MemberProcess member) {
         return member.logged().lines()
                 .filter(line -> line.contains(WHY) && line.contains("restored from the snapshot"))
