@@ -26,7 +26,7 @@ class ManualTest {
 
     @Test
     void onlyNamedMembersBringTheTypesOfTheirSignatures() {
-        assertThat(api("docs/library/a.md", "```java\nAclEntry.newBuilder().setFlags(all);\n```"))
+        assertThat(api("docs/library/embedding.md", "```java\nAclEntry.newBuilder().setFlags(all);\n```"))
                 .containsOnly(AclEntry.class, AclEntry.Builder.class, AclEntryFlag.class);
     }
 
@@ -40,7 +40,7 @@ class ManualTest {
     @Test
     void proseOutputAndPagesForContributorsPromiseNothing() {
         assertThat(api("README.md", "`a` AclEntry `b`\n```\nAclEntry\n```")).isEmpty();
-        assertThat(api("docs/internals/a.md", "`AclEntry`")).isEmpty();
+        assertThat(api("docs/internals/protocol.md", "`AclEntry`")).isEmpty();
     }
 
     private static Set<Class<?>> api(String path, String text) {
