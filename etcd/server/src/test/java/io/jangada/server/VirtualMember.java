@@ -88,6 +88,6 @@ public final class VirtualMember {
                                 members.stream().map(one -> new Member(one, List.of())).toList())
                         .limits(GroupLimits.DEFAULT.withProposalBytesMax(RECORD_BYTES_MAX / 2))
                         .build(), machine),
-                loop, loops.clock(), loops.background());
+                loop, loops.clock(), loops.background(), loops.background());
     }
 }

@@ -61,7 +61,7 @@ public final class VirtualPair {
                                 List.of(new Member(1, List.of()), new Member(2, List.of())))
                         .limits(GroupLimits.DEFAULT.withProposalBytesMax(RECORD_BYTES_MAX / 2))
                         .build(), new CommittedCommands()),
-                loop("server-" + id), loops.clock(), loops.background());
+                loop("server-" + id), loops.clock(), loops.background(), loops.background());
     }
 
     /** The event loops of both members, with their clock. */

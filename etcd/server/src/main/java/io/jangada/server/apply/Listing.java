@@ -46,13 +46,9 @@ public record Listing(List<ByteString> keys, long bytes, boolean hasMore, long c
      * Reads the whole range, page by page.
      *
      * @param allowance limits the memory for the keys
+     * @param sizes gets the encoded length of each listed key-value
      * @throws RequestRejected if the keys exceed the allowance, or the revision is compacted or in the future
      */
-    public static Listing of(ReadView view, RangeRequest request, Allowance allowance) {
-        return of(view, request, allowance, bytes -> {});
-    }
-
-    /** The same, and gives {@code sizes} the encoded length of each listed key-value. */
     public static Listing of(ReadView view, RangeRequest request, Allowance allowance,
             IntConsumer sizes) {
         List<Entry> entries = new ArrayList<>();

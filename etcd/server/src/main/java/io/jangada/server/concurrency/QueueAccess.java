@@ -3,7 +3,6 @@ package io.jangada.server.concurrency;
 
 import io.jangada.mvcc.WatchHub;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.server.auth.AccessControl;
 import io.jangada.server.call.internal.RequestContext;
 import io.jangada.server.grpc.KvService;
 import io.jangada.server.grpc.LeaseService;
@@ -17,10 +16,9 @@ import io.jangada.server.member.LocalMember;
  * @param watchLoop the hub's loop
  * @param kv writes and deletes the keys in queues
  * @param leases grants the leases that own these keys
- * @param access checks the permissions of waiting clients again
  */
 public record QueueAccess(LocalMember member, WatchHub hub, EventLoop watchLoop, KvService kv,
-        LeaseService leases, AccessControl access) {
+        LeaseService leases) {
 
     /** The member's services on behalf of the call with {@code context}. */
     LocalKv servicesFor(RequestContext context) {

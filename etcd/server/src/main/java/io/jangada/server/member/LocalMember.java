@@ -68,16 +68,6 @@ public final class LocalMember {
     /**
      * A member made of these parts.
      *
-     * @param readers runs all reads that may take long; rejects them if too many wait
-     */
-    public LocalMember(ServerConfig config, long clusterId, long memberId, MvccStore store,
-            RaftNode<ApplyResult> node, EventLoop loop, Clock clock, Executor readers) {
-        this(config, clusterId, memberId, store, node, loop, clock, readers, readers);
-    }
-
-    /**
-     * A member made of these parts.
-     *
      * @param readers runs reads that may take long; rejects them if too many wait
      * @param shortReaders runs short reads that may wait for the disk; rejects them if too many wait
      */

@@ -81,8 +81,7 @@ class QueuesTest {
                 new LeaseService(member, quota, new SplittableRandom(1),
                         new LeaderCalls(member, desk,
                                 (peer, question, patience) -> CompletableFuture
-                                        .completedFuture(new AskResult.Refused()))),
-                access);
+                                        .completedFuture(new AskResult.Refused()))));
     }
 
     @AfterEach

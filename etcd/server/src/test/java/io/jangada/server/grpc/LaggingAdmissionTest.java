@@ -50,7 +50,7 @@ class LaggingAdmissionTest {
     private static KvService readingAtOnce(OneVoter one) {
         LocalMember member = new LocalMember(one.member.config(), 1, 1, one.store,
                 one.member.node(),
-                one.member.loop(), one.virtual.loops().clock(), Runnable::run);
+                one.member.loop(), one.virtual.loops().clock(), Runnable::run, Runnable::run);
         return new KvService(member, new Quota(member),
                 new LongRanges(),
                 new AccessControl(new AuthStore(), one.store,

@@ -42,15 +42,14 @@ public final class RequestTimer implements Timing.Source {
 
     private final long slowNanos;
     private final LongSupplier nanos;
-    private final @Nullable Timelines timelines;
+    private final Timelines timelines;
     private final Sampler sampler;
 
     /**
      * @param nanos a clock that never goes back
-     * @param timelines null to log only
      * @param sampler gets the timelines of the calls that it chooses
      */
-    public RequestTimer(Duration slow, LongSupplier nanos, @Nullable Timelines timelines,
+    public RequestTimer(Duration slow, LongSupplier nanos, Timelines timelines,
             Sampler sampler) {
         this.slowNanos = slow.toNanos();
         this.nanos = nanos;
@@ -87,8 +86,8 @@ public final class RequestTimer implements Timing.Source {
 
         Measured(ApiMethod method, Metadata headers) {
             this.method = method;
-            isWanted = timelines != null && headers.containsKey(RequestTrace.WANTED);
-            isForConsole = timelines != null && timelines.claimNextWrite(method.name());
+            isWanted = headers.containsKey(RequestTrace.WANTED);
+            isForConsole = timelines.claimNextWrite(method.name());
             sample = sampler.sample(method.name(), headers).orElse(null);
             trace = isChosen() ? new RequestTrace() : RequestTrace.NONE;
         }
@@ -128,14 +127,14 @@ public final class RequestTimer implements Timing.Source {
             }
             long took = nanos.getAsLong() - begunNanos;
             boolean isSlow = took > slowNanos;
-            if (timelines != null && (isSlow || isChosen())) {
+            if (isSlow || isChosen()) {
                 RequestTrace taken = trace == RequestTrace.NONE ? new RequestTrace() : trace;
                 taken.close(status);
                 Finished finished = finished(call, took, taken);
                 if (isSlow) {
                     timelines.slow(finished);
                 }
-                makeChosenTimelines(timelines, finished, status, json -> {
+                makeChosenTimelines( finished, status, json -> {
                     trailers.put(RequestTrace.TIMELINE, json.getBytes(StandardCharsets.UTF_8));
                     call.close(status, trailers);
                 });
@@ -149,16 +148,16 @@ public final class RequestTimer implements Timing.Source {
             response = null; // Frees the memory: the call object exists until the client has received the answer.
         }
 
-        private void makeChosenTimelines(Timelines made, Finished call, Status status,
+        private void makeChosenTimelines(Finished call, Status status,
                 Consumer<String> client) {
             if (sample != null) {
-                made.sampled(call, timeline -> sample.ended(status, timeline));
+                timelines.sampled(call, timeline -> sample.ended(status, timeline));
             }
             if (isWanted) {
-                made.wanted(call,
+                timelines.wanted(call,
                         timeline -> client.accept(KeptTrace.withError(timeline.json(), status)));
             } else if (isForConsole) {
-                made.wanted(call, ignored -> {});
+                timelines.wanted(call, ignored -> {});
             }
         }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lifetime is cancelled when the call is over: answered, cancelled, or past its deadline
  * @param ticket asks the scheduler for the call's turns
- * @param transport null if the call does not come through a member's client port
+ * @param transport null for work without a client
  * @param permit knows the caller
  * @param timing has the trace
  * @param drain is cancelled when the member begins a clean stop; only for calls that wait in a queue

@@ -109,7 +109,7 @@ final class ClientServices implements AutoCloseable {
         auth.onChange(watch::lookAgain);
         auth.onChange(
                 () -> threads.serverLoop().execute(parts.restrictions().streams()::endUnpermitted));
-        QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease, access);
+        QueueAccess queues = new QueueAccess(member, hub, watches, kv, lease);
         services = Stream.of(Handlers.of(kv),
                 Handlers.of(lease),
                 Handlers.of(watch),

@@ -2,6 +2,7 @@
 package io.jangada.server.admission.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.protobuf.ByteString;
 import io.grpc.InternalMetadata;
@@ -45,6 +46,14 @@ class FrontDoorTest {
     @Test
     void handlerGetsTheCallerAsAnArgument() {
         assertThat(call(KVGrpc.getPutMethod()).callers).containsExactly(USER);
+    }
+
+    @Test
+    void handlerBehindAnInterceptorDoesNotRunWithoutItsContext() {
+        var put = new FakeCall<>(KVGrpc.getPutMethod());
+
+        assertThatIllegalStateException().isThrownBy(() -> put.startCall(put, new Metadata()))
+                .withMessageContaining("etcdserverpb.KV/Put began without its context");
     }
 
     @Test

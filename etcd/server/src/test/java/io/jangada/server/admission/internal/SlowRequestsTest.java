@@ -14,12 +14,18 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
+import io.jangada.server.VirtualPair;
 import io.jangada.server.call.internal.Permit;
 import io.jangada.server.config.GoDuration;
+import io.jangada.server.member.LocalMember;
 import io.jangada.server.trace.Sampler;
+import io.jangada.server.trace.Timelines;
+import io.jangada.server.trace.internal.TraceStore;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SlowRequestsTest {
@@ -54,9 +60,14 @@ class SlowRequestsTest {
 
     /** The listener exists until the client has read the whole answer. Another class counts the bytes of unread answers. */
     @Test
-    void sentAnswerIsNotKeptInMemory() {
+    void sentAnswerIsNotKeptInMemory() throws Exception {
+        VirtualPair pair = new VirtualPair();
+        LocalMember member = pair.leader();
+        var timelines = new Timelines(new TraceStore(), member.node(),
+                (_, _, _) -> new CompletableFuture<>(), member::name, member.loop(),
+                pair.loops().clock(), new SplittableRandom(1));
         var door = new FrontDoor(new FakeMember(), (_, _, _, _) -> Permit.NONE,
-                new RequestTimer(Duration.ofSeconds(1), () -> 0, null, Sampler.NONE),
+                new RequestTimer(Duration.ofSeconds(1), () -> 0, timelines, Sampler.NONE),
                 new OpenStreams());
         var call = new FakeCall<>(KVGrpc.getRangeMethod());
         ServerCall.Listener<RangeRequest> listener = call.enter(door, new Metadata());

@@ -80,7 +80,7 @@ final class ScheduledMember {
                                 .completedFuture(new AskResult.Refused())));
         queues = new QueueAccess(member,
                 WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(), kv,
-                leases, access);
+                leases);
         run(5);
     }
 
