@@ -24,6 +24,7 @@ import io.jangada.server.config.internal.Sizes;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.transport.internal.calls.ClientChannels;
+import io.jangada.server.transport.internal.calls.ConnectionErrors;
 import io.jangada.server.transport.internal.calls.Http2Calls;
 import io.jangada.server.transport.internal.calls.Services;
 import io.jangada.server.transport.internal.connections.ConnectionDrain;
@@ -65,7 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends single frames to a connection in memory, and watches both the service's events and the frames that return. In virtual time. */
 class Http2ServerTest {
-    private static final String ERRORS_LOGGER = "io.jangada.server.transport.internal.calls.ConnectionErrors";
+    private static final String ERRORS_LOGGER = ConnectionErrors.class.getName();
     private static final int MESSAGE_BYTES_MAX = 100_000;
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final String WATCH = "/etcdserverpb.Watch/Watch";

@@ -9,8 +9,7 @@ import java.lang.System.Logger.Level;
 /** Handles the exceptions of connections. A client that disconnects or sends nonsense is routine; any other error gets a warning. */
 public final class ConnectionErrors {
     /** The JDK's logger also reaches a user of the test kit who has no provider for SLF4J. */
-    private static final System.Logger LOGGER = System
-            .getLogger("io.jangada.server.internal.transport.ConnectionErrors");
+    private static final System.Logger LOGGER = System.getLogger(ConnectionErrors.class.getName());
 
     private ConnectionErrors() {}
 
