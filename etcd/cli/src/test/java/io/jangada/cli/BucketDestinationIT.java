@@ -61,17 +61,17 @@ class BucketDestinationIT extends DestinationContract {
     }
 
     @Override
-    Destination open() {
+    protected Destination open() {
         return TestAws.open(url, server().url(), Map.of());
     }
 
     @Override
-    int largeBytes() {
+    protected int largeBytes() {
         return (16 << 20) + 1;
     }
 
     @Override
-    long unfinishedCount() {
+    protected long unfinishedCount() {
         return server().unfinishedCount(prefix);
     }
 

@@ -21,14 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of each {@link Destination}. */
-abstract class DestinationContract {
+public abstract class DestinationContract {
     /** Opens this test's destination once more, as another process would. */
-    abstract Destination open();
+    protected abstract Destination open();
 
     /** From this size on, the destination stores a file's first bytes before it has the last ones. */
-    abstract int largeBytes();
+    protected abstract int largeBytes();
 
-    abstract long unfinishedCount() throws IOException;
+    protected abstract long unfinishedCount() throws IOException;
 
     private static byte[] bytes(int count, long seed) {
         byte[] bytes = new byte[count];

@@ -27,17 +27,17 @@ class DirectoryDestinationTest extends DestinationContract {
     }
 
     @Override
-    Destination open() {
+    protected Destination open() {
         return new DirectoryDestination(root);
     }
 
     @Override
-    int largeBytes() {
+    protected int largeBytes() {
         return 100;
     }
 
     @Override
-    long unfinishedCount() throws IOException {
+    protected long unfinishedCount() throws IOException {
         return all().stream().filter(file -> file.toString().endsWith(".part")).count();
     }
 

@@ -6,7 +6,7 @@ import io.jangada.remote.internal.client.Credentials;
 import io.jangada.remote.internal.client.EtcdClient;
 import java.util.List;
 
-/** Clients for the tests of other packages. */
+/** Clients for the users that {@code OneMember.addUsers} adds. */
 public final class TestClients {
     private TestClients() {}
 

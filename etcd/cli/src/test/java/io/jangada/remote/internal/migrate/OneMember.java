@@ -21,6 +21,7 @@ import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
+import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.SnapshotRequest;
@@ -54,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster of one member that a test stops, empties and restores: a process, or Jangada in this JVM. For one thread at a time. */
 public final class OneMember implements AutoCloseable {
-    static final int REQUEST_BYTES_MAX = 32 << 10;
+    public static final int REQUEST_BYTES_MAX = 32 << 10;
 
     static final String ETCD = System.getProperty("jangada.etcd", "etcd");
 
@@ -189,7 +190,7 @@ public final class OneMember implements AutoCloseable {
         start();
     }
 
-    boolean isUp() {
+    public boolean isUp() {
         return server != null || process.isAlive();
     }
 
@@ -251,7 +252,7 @@ public final class OneMember implements AutoCloseable {
         return root.logIn(endpoint()).orElseThrow();
     }
 
-    Channel asApp() {
+    public Channel asApp() {
         return app.logIn(endpoint()).orElseThrow();
     }
 
@@ -291,8 +292,9 @@ public final class OneMember implements AutoCloseable {
 
     /** Puts a key as the user app, and returns the revision. */
     public long put(String key, String value) {
-        return KVGrpc.newBlockingStub(asApp()).put(RandomRequests.put(key, value).getRequestPut())
-                .getHeader().getRevision();
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value)).build();
+        return KVGrpc.newBlockingStub(asApp()).put(put).getHeader().getRevision();
     }
 
     /** All keys, with the revision. */
@@ -306,7 +308,7 @@ public final class OneMember implements AutoCloseable {
                 CompactionRequest.newBuilder().setPhysical(true).setRevision(revision).build());
     }
 
-    void disarm() {
+    public void disarm() {
         Side side = side();
         side.alarms().forEach(alarm -> side.alarm(AlarmAction.DEACTIVATE, alarm));
     }
