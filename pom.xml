@@ -42,7 +42,9 @@
     <module>etcd/bbolt</module>
     <module>etcd/mvcc-rocksdb</module>
     <module>etcd/server</module>
-    <module>etcd/remote</module>
+    <module>etcd/tool-client</module>
+    <module>etcd/backup</module>
+    <module>etcd/migrate</module>
     <module>etcd/cli</module>
     <module>etcd/testkit</module>
     <module>verification/checker</module>
@@ -235,7 +237,17 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
-        <artifactId>jangada-remote</artifactId>
+        <artifactId>jangada-tool-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-migrate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

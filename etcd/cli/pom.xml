@@ -28,7 +28,15 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
-      <artifactId>jangada-remote</artifactId>
+      <artifactId>jangada-tool-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-migrate</artifactId>
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
@@ -345,6 +353,20 @@
         <dependency>
           <groupId>io.jangada</groupId>
           <artifactId>jangada-network</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-tool-client</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.jangada</groupId>
+          <artifactId>jangada-backup</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

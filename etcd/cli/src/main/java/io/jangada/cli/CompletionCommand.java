@@ -2,8 +2,8 @@
 package io.jangada.cli;
 
 import io.jangada.cli.internal.arguments.Completion;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

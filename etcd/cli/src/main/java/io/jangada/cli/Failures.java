@@ -5,7 +5,7 @@ import io.jangada.cli.command.MigrateCommand;
 import io.jangada.cli.internal.arguments.Etcdctl;
 import io.jangada.cli.internal.server.VersionLines;
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.util.Set;
 import picocli.CommandLine.IExitCodeExceptionMapper;
 import picocli.CommandLine.Model.CommandSpec;

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.destination.DestinationContract;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
-import io.jangada.remote.internal.chain.ChainFiles;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.reader.Progress;
 import io.jangada.server.internal.text.FileErrors;
+import io.jangada.toolclient.reader.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -6,7 +6,7 @@ import static io.jangada.cli.RunningDemo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.StatusRequest;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

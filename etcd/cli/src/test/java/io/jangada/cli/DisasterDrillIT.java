@@ -21,7 +21,7 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.harness.Polling;
-import io.jangada.remote.internal.reader.Side;
+import io.jangada.toolclient.reader.Side;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

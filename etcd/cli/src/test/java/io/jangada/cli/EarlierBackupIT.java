@@ -9,7 +9,7 @@ import io.jangada.api.mvcc.KeyValue;
 import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
-import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.toolclient.fixture.OneMember;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

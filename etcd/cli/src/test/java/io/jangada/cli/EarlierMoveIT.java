@@ -4,7 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.harness.LoggedProcess;
-import io.jangada.remote.internal.migrate.OneMember;
+import io.jangada.toolclient.fixture.OneMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.harness.Polling;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

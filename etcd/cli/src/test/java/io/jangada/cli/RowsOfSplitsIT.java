@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.harness.FreePorts;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 

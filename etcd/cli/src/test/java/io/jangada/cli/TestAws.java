@@ -1,14 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.destination.s3.S3Address;
+import io.jangada.backup.destination.s3.S3Destination;
+import io.jangada.backup.destination.s3.S3Encryption;
+import io.jangada.backup.destination.s3.S3Settings;
 import io.jangada.cli.log.Logging;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.destination.s3.S3Address;
-import io.jangada.remote.internal.destination.s3.S3Destination;
-import io.jangada.remote.internal.destination.s3.S3Encryption;
-import io.jangada.remote.internal.destination.s3.S3Settings;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterEachCallback;

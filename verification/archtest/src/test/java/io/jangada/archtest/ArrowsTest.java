@@ -63,9 +63,11 @@ class ArrowsTest {
         "io.jangada.server,       'io.jangada.raft io.jangada.raftnode io.jangada.mvcc io.jangada.api io.jangada.wal io.jangada.network io.jangada.bbolt'",
         "io.jangada.testkit,      'io.jangada.raft io.jangada.raftnode io.jangada.server io.jangada.api io.jangada.wal io.jangada.network'",
         "io.jangada.simulation,   'io.jangada.raft io.jangada.raftnode io.jangada.mvcc io.jangada.server io.jangada.api io.jangada.wal io.jangada.network io.jangada.checker'",
-        "io.jangada.remote,       'io.jangada.server io.jangada.api io.jangada.wal.disk'",
-        "io.jangada.cli,          'io.jangada.server io.jangada.api io.jangada.remote'",
-        "io.jangada.cli.internal.groups, 'io.jangada.cli io.jangada.remote.internal.output io.jangada.client io.jangada.raft io.jangada.raftnode io.jangada.network'",
+        "io.jangada.toolclient,   'io.jangada.server io.jangada.api io.jangada.wal.disk'",
+        "io.jangada.backup,       'io.jangada.toolclient io.jangada.server io.jangada.api io.jangada.wal.disk'",
+        "io.jangada.migrate,      'io.jangada.toolclient io.jangada.server io.jangada.api'",
+        "io.jangada.cli,          'io.jangada.server io.jangada.api io.jangada.toolclient io.jangada.backup io.jangada.migrate'",
+        "io.jangada.cli.internal.groups, 'io.jangada.cli io.jangada.toolclient.output io.jangada.client io.jangada.raft io.jangada.raftnode io.jangada.network'",
         "io.jangada.proof,        'io.jangada.server io.jangada.api io.jangada.cli io.jangada.conformance io.jangada.checker io.jangada.harness io.jangada.simulation'"})
     void knowsOnlyWhatItMay(String module, String allowed) {
         DescribedPredicate<JavaClass> ofOurs = resideInAPackage("io.jangada..");

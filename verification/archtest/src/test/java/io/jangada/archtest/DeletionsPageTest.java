@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DeletionsPageTest {
     private static final Pattern PRODUCT = Pattern.compile(
-            "io.jangada.(wal(?!.disk)|raftnode|network|client|mvcc|server|remote|cli)(\\..*)?");
+            "io.jangada.(wal(?!.disk)|raftnode|network|client|mvcc|server|toolclient|backup|migrate|cli)(\\..*)?");
     /** The calls that delete, truncate or replace, and the helpers that leave the decision to their callers. */
     private static final Pattern DELETES = Pattern.compile(String.join("|",
             "Files\\.(delete|deleteIfExists|move)", "File\\.(delete|deleteOnExit|renameTo)",

@@ -3,8 +3,8 @@ package io.jangada.cli.answer;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.auth.Permission;
-import io.jangada.remote.internal.output.ByteText;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.ByteText;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 
 /**

@@ -4,7 +4,7 @@ package io.jangada.cli.answer;
 import io.jangada.api.etcd.AuthRoleListResponse;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 
 /**
  * The names of all roles.

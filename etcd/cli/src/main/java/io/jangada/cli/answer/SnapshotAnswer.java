@@ -4,8 +4,8 @@ package io.jangada.cli.answer;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
 import io.jangada.cli.print.Table;
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.toolclient.output.GoText;
 import java.util.LinkedHashMap;
 import java.util.List;
 

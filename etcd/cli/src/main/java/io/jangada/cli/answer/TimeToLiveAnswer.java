@@ -7,7 +7,7 @@ import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.GoJson;
 import io.jangada.cli.print.Lines;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.util.Map;
 
 /**

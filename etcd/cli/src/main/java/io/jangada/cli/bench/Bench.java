@@ -2,9 +2,9 @@
 package io.jangada.cli.bench;
 
 import io.grpc.Status;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.client.Refusals;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.connection.Refusals;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -7,9 +7,9 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.client.Refusals;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.connection.Refusals;
+import io.jangada.toolclient.output.CommandFailure;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
-import io.jangada.remote.internal.client.ClientTls;
-import io.jangada.remote.internal.client.Credentials;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.ClientTls;
+import io.jangada.toolclient.connection.Credentials;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -2,11 +2,11 @@
 package io.jangada.cli.client;
 
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.config.Bootstrap;
 import io.jangada.server.discovery.DiscoveryException;
 import io.jangada.server.discovery.SrvRecords;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -8,7 +8,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

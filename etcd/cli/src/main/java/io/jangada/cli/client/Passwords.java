@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
-import io.jangada.remote.internal.client.Credentials;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.Credentials;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package io.jangada.cli.client;
 
 import io.jangada.cli.answer.HealthAnswer;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

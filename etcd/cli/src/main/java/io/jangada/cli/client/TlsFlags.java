@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.client;
 
-import io.jangada.remote.internal.client.ClientTls;
+import io.jangada.toolclient.connection.ClientTls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

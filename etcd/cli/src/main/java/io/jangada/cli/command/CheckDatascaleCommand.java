@@ -3,7 +3,7 @@ package io.jangada.cli.command;
 
 import com.google.protobuf.ByteString;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

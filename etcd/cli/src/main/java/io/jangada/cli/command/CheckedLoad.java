@@ -8,9 +8,9 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.util.List;
 import picocli.CommandLine.Option;
 

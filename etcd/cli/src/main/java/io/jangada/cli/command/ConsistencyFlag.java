@@ -2,8 +2,8 @@
 package io.jangada.cli.command;
 
 import io.jangada.cli.client.PlainArguments;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import picocli.CommandLine.Option;
 
 /** The flag {@code --consistency}: whether the whole cluster confirms a read, or one member answers from its own state. */

@@ -5,7 +5,7 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

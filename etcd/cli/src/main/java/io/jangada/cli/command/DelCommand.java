@@ -5,7 +5,7 @@ import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.cli.answer.DeleteAnswer;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -6,7 +6,7 @@ import io.jangada.cli.doctor.ClusterChecks;
 import io.jangada.cli.doctor.Findings;
 import io.jangada.cli.doctor.Survey;
 import io.jangada.cli.internal.space.SpaceFindings;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

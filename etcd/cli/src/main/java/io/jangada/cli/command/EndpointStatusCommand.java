@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.cli.answer.StatusAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.jangada.api.etcd.RequestOp;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
 import io.jangada.cli.client.PlainArguments;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;

@@ -8,7 +8,7 @@ import io.jangada.cli.answer.RangeAnswer;
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.PlainArguments;
 import io.jangada.cli.print.Format;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

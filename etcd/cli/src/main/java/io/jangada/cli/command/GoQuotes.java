@@ -2,7 +2,7 @@
 package io.jangada.cli.command;
 
 import com.google.protobuf.ByteString;
-import io.jangada.remote.internal.output.ByteText;
+import io.jangada.toolclient.output.ByteText;
 import java.util.Optional;
 
 /** Reads quoted texts in Go's syntax: {@code "..."} with escapes, or {@code `...`} without. */

@@ -7,9 +7,9 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.AlarmRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.cli.answer.HealthAnswer;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.client.Refusals;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.connection.Refusals;
+import io.jangada.toolclient.output.CommandFailure;
 
 /** Checks the health of one endpoint: reads a key, which needs a leader and a quorum, and asks for alarms. */
 final class HealthCheck {

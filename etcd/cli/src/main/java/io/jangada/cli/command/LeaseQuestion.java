@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.client.Refusals;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.Refusals;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 
 /** Runs the commands that ask about leases. If the server refuses, etcdctl exits as for a bad connection, and so do they. */

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.cli.answer.MemberAddAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

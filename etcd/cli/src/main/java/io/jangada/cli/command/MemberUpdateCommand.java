@@ -5,7 +5,7 @@ import io.jangada.api.etcd.MemberUpdateRequest;
 import io.jangada.api.etcd.MemberUpdateResponse;
 import io.jangada.cli.answer.MemberChange;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -14,8 +14,8 @@ import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.cli.answer.KeyRange;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 

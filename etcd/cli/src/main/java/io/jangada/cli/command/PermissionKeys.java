@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import com.google.protobuf.ByteString;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.io.PrintStream;
 
 /** A progress bar on a terminal. Prints nothing if there is no terminal. Used by one thread. */

@@ -3,7 +3,7 @@ package io.jangada.cli.command;
 
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.cli.client.PlainArguments;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import picocli.CommandLine.Option;
 
 /** The flags that limit a get to keys by the revision of their creation or of their last change. */

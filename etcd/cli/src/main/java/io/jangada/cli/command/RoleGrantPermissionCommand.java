@@ -7,7 +7,7 @@ import io.jangada.api.etcd.AuthRoleGrantPermissionResponse;
 import io.jangada.cli.answer.Done;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

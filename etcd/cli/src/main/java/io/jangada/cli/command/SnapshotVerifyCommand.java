@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

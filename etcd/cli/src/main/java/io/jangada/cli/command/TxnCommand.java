@@ -3,7 +3,7 @@ package io.jangada.cli.command;
 
 import io.jangada.cli.answer.TxnAnswer;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -3,7 +3,7 @@ package io.jangada.cli.command;
 
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@
 package io.jangada.cli.command;
 
 import io.jangada.cli.client.Passwords;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import picocli.CommandLine.Option;
 
 /** Asks for a new password: twice on a terminal, or once from standard input. */

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.cli.answer.KeyRange;
 import io.jangada.cli.answer.KeyRange.Extent;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

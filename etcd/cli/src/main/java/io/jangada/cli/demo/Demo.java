@@ -6,7 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.demo.StatusTable.Row;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

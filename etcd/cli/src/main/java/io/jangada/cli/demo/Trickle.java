@@ -4,7 +4,7 @@ package io.jangada.cli.demo;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.doctor;
 
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,8 +2,8 @@
 package io.jangada.cli.doctor;
 
 import io.jangada.cli.doctor.Survey.Seen;
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.services.internal.health.OriginFacts;
+import io.jangada.toolclient.output.GoText;
 
 /**
  * Two members that follow different leaders. If a cluster was copied, both leaders may have the same ID. Immutable.

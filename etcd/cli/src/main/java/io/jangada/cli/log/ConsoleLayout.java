@@ -3,7 +3,7 @@ package io.jangada.cli.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import io.jangada.remote.internal.output.TerminalText;
+import io.jangada.toolclient.output.TerminalText;
 
 /**
  * Formats a log event as a line for people, like etcd: time, level, caller and message, separated by tabs, then the event's fields as JSON.

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.log;
 
-import io.jangada.remote.internal.output.TerminalText;
+import io.jangada.toolclient.output.TerminalText;
 import java.util.Map;
 
 /** Writes objects of JSON on one line. Pure functions. */

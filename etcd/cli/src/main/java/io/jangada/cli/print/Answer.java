@@ -2,7 +2,7 @@
 package io.jangada.cli.print;
 
 import com.google.protobuf.Message;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 
 /**
  * The output of a command. Each format of {@code --write-out} has a method. If etcdctl does not support a format for this output, the

@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;

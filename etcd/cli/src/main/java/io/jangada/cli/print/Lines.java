@@ -4,9 +4,9 @@ package io.jangada.cli.print;
 import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
-import io.jangada.remote.internal.output.TerminalText;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
+import io.jangada.toolclient.output.TerminalText;
 import java.io.PrintStream;
 
 /**

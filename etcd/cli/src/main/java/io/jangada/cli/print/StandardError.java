@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.print;
 
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.TerminalText;
 import io.jangada.server.internal.text.FileErrors;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.TerminalText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

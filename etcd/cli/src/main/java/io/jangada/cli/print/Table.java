@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.print;
 
-import io.jangada.remote.internal.output.TerminalText;
+import io.jangada.toolclient.output.TerminalText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseRevokeResponse;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

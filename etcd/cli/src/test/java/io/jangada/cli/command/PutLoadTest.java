@@ -14,7 +14,7 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.Compare.CompareResult;
 import io.jangada.api.etcd.Compare.CompareTarget;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

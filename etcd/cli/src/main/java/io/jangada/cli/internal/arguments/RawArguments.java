@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.arguments;
 
 import com.google.protobuf.ByteString;
-import io.jangada.remote.internal.output.ByteText;
+import io.jangada.toolclient.output.ByteText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
+import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.restore.Catalog;
+import io.jangada.backup.restore.Moments;
+import io.jangada.backup.restore.Verification;
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.chain.ChainFiles;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.reader.Progress;
-import io.jangada.remote.internal.restore.Catalog;
-import io.jangada.remote.internal.restore.Moments;
-import io.jangada.remote.internal.restore.Verification;
+import io.jangada.toolclient.reader.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;

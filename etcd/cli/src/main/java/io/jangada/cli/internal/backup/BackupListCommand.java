@@ -1,10 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.restore.Catalog;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.restore.Catalog;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

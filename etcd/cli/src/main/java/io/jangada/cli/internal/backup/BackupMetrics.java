@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
-import io.jangada.remote.internal.backup.BackupSettings;
-import io.jangada.remote.internal.backup.BackupStatus;
+import io.jangada.backup.run.BackupSettings;
+import io.jangada.backup.run.BackupStatus;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -1,14 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
-import io.jangada.remote.internal.reader.PartialFiles;
-import io.jangada.remote.internal.restore.Moment;
-import io.jangada.remote.internal.restore.PastState;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.restore.Moment;
+import io.jangada.backup.restore.PastState;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
+import io.jangada.toolclient.reader.PartialFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

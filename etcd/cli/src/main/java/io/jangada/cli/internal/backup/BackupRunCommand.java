@@ -1,15 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
+import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.restore.Moments;
+import io.jangada.backup.run.Backup;
+import io.jangada.backup.run.BackupSettings;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.remote.internal.backup.Backup;
-import io.jangada.remote.internal.backup.BackupSettings;
-import io.jangada.remote.internal.chain.ChainFiles;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
-import io.jangada.remote.internal.reader.Progress;
-import io.jangada.remote.internal.restore.Moments;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
+import io.jangada.toolclient.reader.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,10 +2,10 @@
 package io.jangada.cli.internal.backup;
 
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.restore.Coverage;
-import io.jangada.remote.internal.restore.Verification;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.restore.Coverage;
+import io.jangada.backup.restore.Verification;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -2,15 +2,15 @@
 package io.jangada.cli.internal.backup;
 
 import io.jangada.api.internal.BackupStart;
+import io.jangada.backup.chain.FileName;
+import io.jangada.backup.chain.Span;
+import io.jangada.backup.restore.Catalog;
+import io.jangada.backup.restore.Coverage;
+import io.jangada.backup.restore.Moments;
+import io.jangada.backup.retention.ChainFacts;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.remote.internal.chain.FileName;
-import io.jangada.remote.internal.chain.Span;
-import io.jangada.remote.internal.output.GoText;
-import io.jangada.remote.internal.restore.Catalog;
-import io.jangada.remote.internal.restore.Coverage;
-import io.jangada.remote.internal.restore.Moments;
-import io.jangada.remote.internal.retention.ChainFacts;
+import io.jangada.toolclient.output.GoText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

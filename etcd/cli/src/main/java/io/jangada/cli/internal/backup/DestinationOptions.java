@@ -1,14 +1,14 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
-import io.jangada.remote.internal.destination.Destination;
-import io.jangada.remote.internal.destination.DirectoryDestination;
-import io.jangada.remote.internal.destination.s3.S3Address;
-import io.jangada.remote.internal.destination.s3.S3Destination;
-import io.jangada.remote.internal.destination.s3.S3Encryption;
-import io.jangada.remote.internal.destination.s3.S3Settings;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.backup.destination.Destination;
+import io.jangada.backup.destination.DirectoryDestination;
+import io.jangada.backup.destination.s3.S3Address;
+import io.jangada.backup.destination.s3.S3Destination;
+import io.jangada.backup.destination.s3.S3Encryption;
+import io.jangada.backup.destination.s3.S3Settings;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;

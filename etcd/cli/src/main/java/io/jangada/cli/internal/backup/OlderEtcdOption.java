@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
-import io.jangada.remote.internal.reader.PartialFiles;
 import io.jangada.server.backup.internal.OlderEtcd;
+import io.jangada.toolclient.reader.PartialFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

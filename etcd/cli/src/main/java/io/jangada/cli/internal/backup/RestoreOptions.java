@@ -2,8 +2,6 @@
 package io.jangada.cli.internal.backup;
 
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
 import io.jangada.server.Restoration;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;
@@ -12,6 +10,8 @@ import io.jangada.server.backup.internal.SnapshotContent;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.lifecycle.internal.restore.SnapshotRestore;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
+import io.jangada.backup.run.Backup;
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.backup.Backup;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.chart;
 
 import com.google.gson.JsonObject;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.chart;
 
 import io.jangada.cli.print.StandardError;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

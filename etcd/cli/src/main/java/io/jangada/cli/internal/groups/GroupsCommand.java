@@ -8,7 +8,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

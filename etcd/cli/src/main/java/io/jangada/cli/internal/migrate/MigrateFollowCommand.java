@@ -2,7 +2,7 @@
 package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.GoDurationConverter;
-import io.jangada.remote.internal.migrate.Follow;
+import io.jangada.migrate.Follow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -2,8 +2,8 @@
 package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.GoDurationConverter;
-import io.jangada.remote.internal.migrate.Switch;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.migrate.Switch;
+import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -3,10 +3,10 @@ package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.ClientOptions;
 import io.jangada.cli.client.Destination;
-import io.jangada.remote.internal.client.EtcdClient;
-import io.jangada.remote.internal.migrate.Move;
-import io.jangada.remote.internal.output.CommandFailure;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.migrate.Move;
+import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

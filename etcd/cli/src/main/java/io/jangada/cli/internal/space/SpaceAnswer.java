@@ -6,7 +6,7 @@ import io.jangada.api.internal.SpaceReport;
 import io.jangada.api.internal.SpaceUse;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.remote.internal.output.GoText;
+import io.jangada.toolclient.output.GoText;
 import java.util.List;
 
 /** The output of {@code du} for the keys with {@code prefix}. People get rounded sizes; JSON has bytes. */

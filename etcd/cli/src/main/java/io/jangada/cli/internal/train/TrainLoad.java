@@ -7,7 +7,7 @@ import io.jangada.cli.bench.Operation;
 import io.jangada.cli.bench.Pace;
 import io.jangada.cli.bench.Workload;
 import io.jangada.cli.log.Logging;
-import io.jangada.remote.internal.client.EtcdClient;
+import io.jangada.toolclient.connection.EtcdClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -4,10 +4,10 @@ package io.jangada.cli.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.backup.run.BackupSettings;
+import io.jangada.backup.run.BackupStatus;
 import io.jangada.harness.FreePorts;
-import io.jangada.remote.internal.backup.BackupSettings;
-import io.jangada.remote.internal.backup.BackupStatus;
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.HttpURLConnection;

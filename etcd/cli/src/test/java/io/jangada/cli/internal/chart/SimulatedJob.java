@@ -3,7 +3,7 @@ package io.jangada.cli.internal.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.remote.internal.output.CommandFailure;
+import io.jangada.toolclient.output.CommandFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

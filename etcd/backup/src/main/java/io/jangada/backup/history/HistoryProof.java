@@ -1,0 +1,231 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.backup.history;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.auth.User;
+import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
+import io.jangada.api.internal.BackupHeader;
+import io.jangada.api.internal.Users;
+import io.jangada.backup.chain.Chain;
+import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.chain.Segment;
+import io.jangada.backup.identity.Doubt;
+import io.jangada.backup.identity.Identities;
+import io.jangada.server.internal.text.FileErrors;
+import io.jangada.toolclient.output.CommandFailure;
+import io.jangada.toolclient.reader.Calls;
+import io.jangada.toolclient.reader.Download;
+import io.jangada.toolclient.reader.KeyPages;
+import io.jangada.toolclient.reader.Side;
+import io.jangada.toolclient.reader.Tail;
+import io.jangada.toolclient.reader.UserReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Decides whether a chain is the past of a running cluster. For the thread that owns the {@link Side}.
+ *
+ * <p>Only the content proves that. If a member has run since the chain's end, the short comparison of the {@link Tail} is enough. Otherwise
+ * the cluster must also have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as
+ * much as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
+ *
+ * <p>The full comparison also runs if the Raft term or index has fallen, or if the short one cannot decide. That happens if the last
+ * event is a compacted deletion, if a snapshot is ahead of the segments, or if release 0.6.0 or earlier wrote the last revision. The full
+ * comparison needs a snapshot, so a chain without one ends there.
+ *
+ * <p>Leases are not compared, because they change without a revision. The first round on each connection records them all. Users are not
+ * compared if the cluster's auth revision is higher.
+ */
+public final class HistoryProof {
+    private final Side cluster;
+    private final ChainFiles files;
+    private final Path tempDir;
+    private final ComparisonRetries retries;
+
+    private interface Proof {
+        Optional<Doubt> doubt(BackupHeader last, Tail.Match match) throws IOException;
+    }
+
+    /** A proof holds only for the connection that {@code cluster} has at that time. */
+    public HistoryProof(Side cluster, ChainFiles files, Path tempDir) {
+        this(cluster, files, tempDir, new ComparisonRetries(0));
+    }
+
+    /** While {@code retries} last, a comparison throws its I/O error, and the caller tries again. Afterwards the error is a doubt. */
+    public HistoryProof(Side cluster, ChainFiles files, Path tempDir, ComparisonRetries retries) {
+        this.cluster = cluster;
+        this.files = files;
+        this.tempDir = tempDir;
+        this.retries = retries;
+    }
+
+    /** Empty if the cluster's next revisions belong to {@code chain}, or if its end is compacted without a sign of a rollback. */
+    public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
+        return doubt(chain, Identities::doubt, (last, match) -> {
+            // A snapshot can be ahead of the segments, and so of their tail.
+            boolean isProved = match == Tail.Match.EQUAL
+                    && Witness.endRevision(chain).orElse(0L) <= last.getRevision();
+            if (isProved) {
+                return Optional.empty();
+            }
+            return cluster.compactRevision() > last.getRevision()
+                    ? fallenLog(last)
+                    : compare(chain);
+        });
+    }
+
+    /**
+     * Empty if {@code chain} is the cluster's past. The endpoints may differ from the backup's, and the user need not be root.
+     *
+     * @param all the chains in DEST
+     */
+    public Optional<Doubt> doubtAsPast(Chain chain, List<Chain> all) throws IOException {
+        return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> {
+            if (match == Tail.Match.EQUAL) {
+                return Optional.empty();
+            }
+            return hasDivergedSuccessor(last, all) ? Optional.of(Doubt.DIVERGED) : fallenLog(last);
+        });
+    }
+
+    /* This evidence outlasts a compaction. */
+    private Optional<Doubt> fallenLog(BackupHeader last) {
+        return Identities.hasFallenSince(last, cluster)
+                ? Optional.of(Doubt.OTHER_LOG)
+                : Optional.empty();
+    }
+
+    /* The backup may have seen a difference that a compaction now hides. */
+    private boolean hasDivergedSuccessor(BackupHeader last, List<Chain> all) throws IOException {
+        for (Chain later : all) {
+            if (later.number() > last.getChain() && later.last().map(Segment.Link::header)
+                    .filter(end -> end.getDivergedChain() >= last.getChain()
+                            && cluster.hasRunSince(end.getRunsList()))
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */
+    public Tail.Match compareTail(BackupHeader last) {
+        Tail.Match match = Tail.of(last).compareWith(cluster);
+        return match == Tail.Match.EQUAL && (!cluster.hasRunSince(last.getRunsList())
+                || Identities.hasFallenSince(last, cluster))
+                        ? Tail.Match.UNKNOWN
+                        : match;
+    }
+
+    private Optional<Doubt> doubt(Chain chain,
+            BiFunction<BackupHeader, Side, Optional<Doubt>> identity, Proof duringRun)
+            throws IOException {
+        Optional<BackupHeader> last = chain.last().map(Segment.Link::header);
+        if (last.isEmpty()) {
+            return Optional.of(Doubt.NO_SNAPSHOT);
+        }
+        try {
+            Optional<Doubt> doubt = identity.apply(last.get(), cluster);
+            if (doubt.isPresent()) {
+                return doubt;
+            }
+            // The full comparison cannot replace this one: it misses the keys that were deleted again, such as locks.
+            Tail.Match match = compareTail(last.get());
+            if (match == Tail.Match.DIFFERENT) {
+                return Optional.of(Doubt.OTHER_KEYS);
+            }
+            return cluster.hasRunSince(last.get().getRunsList())
+                    ? duringRun.doubt(last.get(), match)
+                    : compare(chain);
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                throw failed;
+            }
+            return Optional.of(Doubt.NO_PERMISSION);
+        }
+    }
+
+    private Optional<Doubt> compare(Chain chain) throws IOException {
+        cluster.userNames(); // Fails without the role root.
+        Optional<Long> end = Witness.endRevision(chain);
+        if (end.isEmpty()) {
+            return Optional.of(Doubt.NO_SNAPSHOT);
+        }
+        if (cluster.revision() < end.get()) {
+            return Optional.of(Doubt.BEHIND);
+        }
+        Optional<Witness> witness = witness(end.get());
+        return witness.isPresent()
+                ? witness.get().doubt(chain)
+                : Optional.of(cluster.compactRevision() > end.get()
+                        ? Doubt.COMPACTED
+                        : Doubt.NOT_COMPARED);
+    }
+
+    /**
+     * Reads the cluster's half of a comparison, which works while DEST fails. Empty if the cluster lacks {@code revision}, or cannot send it.
+     *
+     * @throws StatusRuntimeException only if the member is unavailable. A read that always fails must not stop the backup
+     */
+    public Optional<Witness> witness(long revision) {
+        try {
+            UserReader users = new UserReader(cluster,
+                    () -> Download.of(cluster, tempDir, files.progress()));
+            return liveKeys(revision)
+                    .map(keys -> new Witness(files, tempDir, revision, keys, users.all(),
+                            cluster.isEtcd34()
+                                    ? HistoryProof::withoutPasswords
+                                    : UnaryOperator.identity(),
+                            retries));
+        } catch (StatusRuntimeException failed) {
+            cluster.revision(); // Fails if the connection is lost. The next one may succeed.
+            return unread(Calls.text(failed));
+        } catch (UncheckedIOException | CommandFailure failed) {
+            return unread(FileErrors.message(failed));
+        }
+    }
+
+    /* Each member of etcd 3.4 hashes a password with its own salt. */
+    private static Users withoutPasswords(Users users) {
+        Users.Builder kept = users.toBuilder();
+        kept.getUsersBuilderList().forEach(User.Builder::clearPassword);
+        return kept.build();
+    }
+
+    /* Empty if the cluster lacks the revision. */
+    private Optional<KeyDigest> liveKeys(long revision) {
+        LongConsumer meter = files.progress().meter("comparing the keys at revision " + revision);
+        RangeRequest.Builder request = RangeRequest.newBuilder().setKey(Side.ZERO)
+                .setRangeEnd(Side.ZERO).setRevision(revision);
+        KeyPages pages = new KeyPages();
+        KeyDigest digest = new KeyDigest();
+        for (Optional<RangeResponse> page = pages.read(cluster, request); page
+                .isPresent(); page = pages.read(cluster, request)) {
+            page.get().getKvsList().forEach(digest::add);
+            meter.accept(page.get().getSerializedSize());
+            if (!page.get().getMore()) {
+                return Optional.of(digest);
+            }
+            request.setKey(page.get().getKvsList().getLast().getKey().concat(Side.ZERO));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Witness> unread(String cause) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw Calls.interrupted();
+        }
+        files.progress()
+                .say("warning: cannot compare the " + cluster.name() + " with its existing backup: "
+                        + cause);
+        return Optional.empty();
+    }
+}

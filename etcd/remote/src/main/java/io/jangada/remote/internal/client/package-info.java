@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** A blocking client of etcd's API, with its connections, TLS and log-in. */
-@NullMarked
-package io.jangada.remote.internal.client;
-
-import org.jspecify.annotations.NullMarked;

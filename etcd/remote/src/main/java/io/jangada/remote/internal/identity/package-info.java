@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Tells a restarted cluster from a copy with the same cluster ID, without reading its keys (ADR 39). */
-@NullMarked
-package io.jangada.remote.internal.identity;
-
-import org.jspecify.annotations.NullMarked;

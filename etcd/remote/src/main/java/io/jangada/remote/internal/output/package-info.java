@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Text for the operator, in etcdctl's formats and safe for a terminal, and the failure that ends a command. */
-@NullMarked
-package io.jangada.remote.internal.output;
-
-import org.jspecify.annotations.NullMarked;
