@@ -62,7 +62,8 @@ final class ApiChanges {
         });
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        new JarArchiveComparator(options).compare(archives(released), archives(libraries)).stream()
+        new JarArchiveComparator(options)
+                .compare(archives(released.withAnyOf(api.keySet())), archives(libraries)).stream()
                 .filter(type -> api.containsKey(type.getFullyQualifiedName())
                         && types.containsKey(type.getFullyQualifiedName()))
                 .flatMap(this::breaks).forEach(breaks::add);
