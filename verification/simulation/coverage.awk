@@ -1,21 +1,20 @@
 # Sums JaCoCo's CSV report by the parts of the server. The exit status is 1 if a part misses its target, or if a package is gone.
 BEGIN {
   FS = ","
-  part("admission", 75, "admission.internal call.internal internal.scheduler internal.methods")
-  part("etcd services", 75, "grpc concurrency cluster leader member services.internal services.internal.duties services.internal.kv" \
-    " services.internal.leases services.internal.standby services.internal.turns services.internal.writes")
+  part("admission", 75, "admission call scheduler methods")
+  part("etcd services", 75, "rpc locks cluster leader member duties kv turns")
   part("watch", 75, "watch")
   part("lease", 75, "lease")
-  part("auth", 75, "auth auth.internal")
-  part("apply", 75, "apply apply.internal")
-  part("start and stop", 50, "lifecycle.internal")
+  part("auth", 75, "auth")
+  part("apply", 75, "apply")
+  part("start and stop", 50, "lifecycle")
   part("all other packages", 0, "")
 }
 
 function part(name, percent, packages,    each, i) {
   names[++count] = name
   target[count] = percent
-  for (i = split(packages, each, " "); i > 0; i--) part_of["io.jangada.server." each[i]] = count
+  for (i = split(packages, each, " "); i > 0; i--) part_of["io.jangada.server.internal." each[i]] = count
 }
 
 NR > 1 {

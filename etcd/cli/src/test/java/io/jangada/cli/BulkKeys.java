@@ -11,7 +11,7 @@ import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 

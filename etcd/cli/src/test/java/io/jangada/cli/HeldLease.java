@@ -13,7 +13,7 @@ import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 
 /** A lease with one key, which the {@code ledger} knows. It lasts longer than any test. Immutable. */
 record HeldLease(Ledger ledger, long id, String key) {

@@ -22,7 +22,7 @@ import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
+import io.jangada.server.internal.restore.ForcedCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

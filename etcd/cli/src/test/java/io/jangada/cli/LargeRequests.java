@@ -10,7 +10,7 @@ import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
-import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.apply.Applier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

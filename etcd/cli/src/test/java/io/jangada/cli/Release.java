@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli;
 
-import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.apply.Applier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package io.jangada.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.internal.trace.Trace;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

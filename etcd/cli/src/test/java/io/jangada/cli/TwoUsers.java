@@ -14,7 +14,7 @@ import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.KVGrpc;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** The users of a {@link MixedCluster}: root, and an application that may read all keys but write only its own. For one thread. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

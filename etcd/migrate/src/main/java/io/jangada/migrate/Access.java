@@ -7,7 +7,7 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyRecord;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Calls;

@@ -9,7 +9,7 @@ import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.Users;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Calls;

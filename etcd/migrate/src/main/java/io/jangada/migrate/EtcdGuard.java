@@ -12,7 +12,7 @@ import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.internal.SourceMembers;
 import io.jangada.api.internal.StandbyRecord;
 import io.jangada.api.internal.Users;
-import io.jangada.server.apply.internal.StoredStandby;
+import io.jangada.server.internal.apply.StoredStandby;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Side;

@@ -12,7 +12,7 @@ import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.internal.Users;
 import io.jangada.api.mvcc.Event;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Changes;

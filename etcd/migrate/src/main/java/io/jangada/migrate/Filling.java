@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.migrate;
 
-import static io.jangada.server.backup.internal.SnapshotEdit.deletionAt;
+import static io.jangada.server.internal.etcdfiles.SnapshotEdit.deletionAt;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -13,8 +13,8 @@ import io.jangada.api.internal.HistoryRow;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.backup.internal.SnapshotContent;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Calls;

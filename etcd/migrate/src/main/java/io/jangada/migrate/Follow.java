@@ -3,7 +3,7 @@ package io.jangada.migrate;
 
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Changes;

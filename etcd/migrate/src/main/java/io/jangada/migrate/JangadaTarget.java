@@ -11,7 +11,7 @@ import io.jangada.api.internal.Replay;
 import io.jangada.api.internal.SourceMembers;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Download;
 import io.jangada.toolclient.reader.NeedsSnapshot;

@@ -3,7 +3,7 @@ package io.jangada.migrate;
 
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.internal.StandbyRecord;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Side;
 import java.util.ArrayList;

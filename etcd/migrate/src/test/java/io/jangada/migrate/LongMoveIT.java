@@ -7,7 +7,7 @@ import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.harness.Polling;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.reader.LeaseReader;
 import io.jangada.toolclient.reader.Progress;

@@ -12,7 +12,7 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.harness.Polling;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.reader.LeaseReader;
 import io.jangada.toolclient.reader.Side;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.jangada.api.internal.StandbyRecord;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

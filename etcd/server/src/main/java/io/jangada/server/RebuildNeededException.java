@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server;
 
-import io.jangada.server.lifecycle.internal.RebuildReason;
+import io.jangada.server.internal.lifecycle.RebuildReason;
 
 /**
  * A member stopped because it cannot continue with its state. After a restart with the same configuration, it rebuilds the state from its

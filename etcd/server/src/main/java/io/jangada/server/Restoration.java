@@ -4,7 +4,7 @@ package io.jangada.server;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.lifecycle.internal.restore.SnapshotRestore;
+import io.jangada.server.internal.restore.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -2,7 +2,7 @@
 package io.jangada.server;
 
 import io.jangada.mvcc.KvHash;
-import io.jangada.server.lifecycle.internal.restore.SnapshotHashing;
+import io.jangada.server.internal.restore.SnapshotHashing;
 import java.io.IOException;
 import java.nio.file.Path;
 

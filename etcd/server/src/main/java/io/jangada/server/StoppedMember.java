@@ -2,8 +2,8 @@
 package io.jangada.server;
 
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.lifecycle.internal.directory.StoredMember;
-import io.jangada.server.lifecycle.internal.restore.MemberExport;
+import io.jangada.server.internal.datadir.StoredMember;
+import io.jangada.server.internal.restore.MemberExport;
 import java.nio.file.Path;
 
 /**

@@ -16,7 +16,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
-import io.jangada.server.files.Programs;
+import io.jangada.server.internal.files.Programs;
 import io.jangada.wal.WalConfig;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RocksLimits;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
+import io.jangada.server.internal.datadir.DirectoryMove;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -42,7 +42,7 @@ import io.jangada.api.lock.LockRequest;
 import io.jangada.api.lock.UnlockRequest;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
-import io.jangada.server.member.LocalMember;
+import io.jangada.server.internal.member.LocalMember;
 import java.nio.file.Path;
 
 /** A cluster of one member in this process, on free ports, with a connection to it. */

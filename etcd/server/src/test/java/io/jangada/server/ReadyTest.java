@@ -16,7 +16,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.member.LocalMember;
+import io.jangada.server.internal.member.LocalMember;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.jangada.server;
 
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.jangada.server.call.internal.RequestContext;
+import io.jangada.server.internal.call.RequestContext;
 import io.jangada.server.internal.scheduler.Ticket;
 import java.util.ArrayList;
 import java.util.List;

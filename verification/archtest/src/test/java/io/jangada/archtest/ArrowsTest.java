@@ -91,10 +91,7 @@ class ArrowsTest {
                 .check(House.CLASSES);
     }
 
-    /**
-     * A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. They also put all
-     * folders of the server in one order.
-     */
+    /** A module's first package wires the other ones, which use its values and exceptions. The tests below limit that. */
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.jangada.(**)").should().beFreeOfCycles()
@@ -102,21 +99,22 @@ class ArrowsTest {
                         resideInAPackage("io.jangada.raftnode.*.."))
                 .ignoreDependency(resideInAPackage("io.jangada.simulation"),
                         resideInAPackage("io.jangada.simulation.internal.."))
-                .ignoreDependency(resideInAPackage("io.jangada.server.."),
-                        resideInAPackage("io.jangada.server.."))
+                .ignoreDependency(resideInAPackage("io.jangada.server.*.."),
+                        belongToAnyOf(StartException.class))
                 .check(House.CLASSES);
     }
 
     @Test
-    void packagesWithinAFolderOfTheServerHaveNoCycles() throws IOException {
-        for (String folder : table("server")) {
-            slices().matching("io.jangada.(**)").should().beFreeOfCycles()
-                    .check(House.CLASSES.that(resideInAPackage(folder + "..")));
-        }
+    void serverHasOnlyItsApiOutsideOneInternalPackage() {
+        classes().that().resideInAPackage("io.jangada.server..").should()
+                .resideInAnyPackage("io.jangada.server", "io.jangada.server.config",
+                        "io.jangada.server.backup", "io.jangada.server.internal..")
+                .andShould().resideOutsideOfPackage("io.jangada.server.*..internal..")
+                .check(House.CLASSES);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftnode", "server", "simulation"})
+    @ValueSource(strings = {"raftnode", "server.internal", "simulation"})
     void architecturePageListsEveryFolderOnce(String module) throws IOException {
         List<String> table = table(module);
 
@@ -128,7 +126,7 @@ class ArrowsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftnode", "server", "simulation"})
+    @ValueSource(strings = {"raftnode", "server.internal", "simulation"})
     void packagesUseOnlyThoseBelowThemInTheTable(String module) throws IOException {
         List<String> table = table(module);
 
@@ -141,11 +139,12 @@ class ArrowsTest {
 
     /** The compiler copies constants, so only the sources show an import that is needed for nothing else. */
     @ParameterizedTest
-    @CsvSource({"library, raftnode", "etcd, server", "verification, simulation"})
+    @CsvSource({"library/raftnode, raftnode", "etcd/server, server.internal",
+        "verification/simulation, simulation"})
     void packagesImportOnlyThoseBelowThemInTheTable(String folder, String module)
             throws IOException {
         List<String> table = table(module);
-        Path sources = ROOT.resolve(folder).resolve(module).resolve("src/main/java");
+        Path sources = ROOT.resolve(folder).resolve("src/main/java");
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = sources.relativize(file.getParent()).toString()

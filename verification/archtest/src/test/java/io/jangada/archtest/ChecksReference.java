@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.archtest;
 
-import io.jangada.server.services.internal.health.Check;
+import io.jangada.server.internal.health.Check;
 import java.util.List;
 import java.util.stream.Stream;
 

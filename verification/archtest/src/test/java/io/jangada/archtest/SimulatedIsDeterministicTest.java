@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SimulatedIsDeterministicTest {
     private static final List<String> SIMULATED = List.of("raft", "wal", "raftnode", "mvcc",
-            "server.apply", "server.lease", "server.member", "simulation");
+            "server.internal.apply", "server.internal.lease", "server.internal.member",
+            "simulation");
     /** Production's ports, what chooses them where none are given, and what runs simulations. */
     private static final Set<String> REAL = Set.of("io.jangada.raftnode.Clock",
             "io.jangada.raftnode.loops.ThreadEventLoop",

@@ -24,7 +24,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
-import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.internal.trace.RequestTrace;
 import io.jangada.testkit.EtcdCluster;
 import io.jangada.testkit.EtcdExtension;
 import java.net.URI;

@@ -15,7 +15,7 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.simulation.internal.kit.Counter;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.MemberLoops;

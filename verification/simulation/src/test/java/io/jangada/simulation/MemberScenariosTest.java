@@ -29,7 +29,7 @@ import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.simulation.internal.kit.AddressedNetwork;
 import io.jangada.simulation.internal.kit.LogLimits;
 import io.jangada.simulation.internal.kit.MemberFiles;

@@ -10,7 +10,7 @@ import io.jangada.api.membership.ClusterMemberAttrSetRequest;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.aging.LongRun;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Reply;

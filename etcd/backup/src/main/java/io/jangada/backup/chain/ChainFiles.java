@@ -9,7 +9,7 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupManifest;
 import io.jangada.backup.chain.FileName.Kind;
 import io.jangada.backup.destination.Destination;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.toolclient.reader.Progress;
 import java.io.EOFException;
 import java.io.IOException;

@@ -4,7 +4,7 @@ package io.jangada.backup.chain;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.toolclient.output.CommandFailure;
 import java.io.DataOutputStream;
 import java.io.IOException;

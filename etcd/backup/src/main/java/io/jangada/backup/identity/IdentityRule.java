@@ -3,7 +3,7 @@ package io.jangada.backup.identity;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;

@@ -9,7 +9,7 @@ import io.jangada.api.internal.Users;
 import io.jangada.backup.chain.DamagedFileException;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.chain.Span;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.output.CommandFailure;
 import java.util.Collections;
 import java.util.Comparator;

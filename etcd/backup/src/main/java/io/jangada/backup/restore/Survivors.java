@@ -5,7 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.backup.internal.SnapshotEdit;
+import io.jangada.server.internal.etcdfiles.SnapshotEdit;
 import io.jangada.toolclient.reader.TempFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

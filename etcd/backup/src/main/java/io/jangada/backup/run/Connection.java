@@ -2,7 +2,7 @@
 package io.jangada.backup.run;
 
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Continuity;
 import io.jangada.toolclient.reader.Download;

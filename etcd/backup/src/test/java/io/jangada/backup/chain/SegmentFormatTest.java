@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSegment;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 import org.junit.jupiter.api.Test;
 
 /** Each case changes one fact of a restart, so that only one guard can refuse it. */

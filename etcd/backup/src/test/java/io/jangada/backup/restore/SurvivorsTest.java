@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.backup.internal.SnapshotEdit;
+import io.jangada.server.internal.etcdfiles.SnapshotEdit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

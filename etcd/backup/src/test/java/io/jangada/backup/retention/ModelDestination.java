@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
 import io.jangada.api.internal.BackupStart;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

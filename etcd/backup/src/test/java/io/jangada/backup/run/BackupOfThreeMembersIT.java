@@ -17,7 +17,7 @@ import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
-import io.jangada.server.lifecycle.internal.restore.ForcedCluster;
+import io.jangada.server.internal.restore.ForcedCluster;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Retries;

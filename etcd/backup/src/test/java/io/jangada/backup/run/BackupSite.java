@@ -16,7 +16,7 @@ import io.jangada.backup.restore.PastState;
 import io.jangada.backup.restore.Verification;
 import io.jangada.backup.run.FaultyDestination.Fault;
 import io.jangada.harness.Polling;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.reader.Progress;
 import io.jangada.toolclient.reader.Side;

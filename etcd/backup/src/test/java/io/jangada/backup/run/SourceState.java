@@ -3,8 +3,8 @@ package io.jangada.backup.run;
 
 import com.google.common.collect.Maps;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.backup.internal.SnapshotContent;
-import io.jangada.server.backup.internal.SnapshotEdit;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotEdit;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.reader.LeaseReader;
 import io.jangada.toolclient.reader.Side;

@@ -6,7 +6,7 @@ import com.google.gson.ToNumberPolicy;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
 import io.jangada.cli.print.Table;
-import io.jangada.server.services.internal.load.TopClients;
+import io.jangada.server.internal.health.TopClients;
 import io.jangada.toolclient.output.GoText;
 import java.util.LinkedHashMap;
 import java.util.List;

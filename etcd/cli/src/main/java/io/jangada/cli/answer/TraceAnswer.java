@@ -4,7 +4,7 @@ package io.jangada.cli.answer;
 import com.google.gson.JsonElement;
 import io.jangada.cli.print.Answer;
 import io.jangada.cli.print.Lines;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.internal.trace.Trace;
 import io.jangada.toolclient.output.GoText;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.jangada.cli.bench;
 
 import com.google.gson.Gson;
 import io.jangada.cli.print.Table;
-import io.jangada.server.console.ConsoleFiles;
+import io.jangada.server.internal.console.ConsoleFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.jangada.cli.client;
 
 import io.jangada.cli.print.StandardError;
 import io.jangada.server.config.Bootstrap;
-import io.jangada.server.discovery.DiscoveryException;
-import io.jangada.server.discovery.SrvRecords;
+import io.jangada.server.internal.discovery.DiscoveryException;
+import io.jangada.server.internal.discovery.SrvRecords;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import java.util.List;

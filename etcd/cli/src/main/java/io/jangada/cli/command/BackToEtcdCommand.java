@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.lifecycle.internal.restore.EtcdRollback;
+import io.jangada.server.internal.restore.EtcdRollback;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -4,7 +4,7 @@ package io.jangada.cli.command;
 import io.jangada.cli.answer.SnapshotAnswer;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

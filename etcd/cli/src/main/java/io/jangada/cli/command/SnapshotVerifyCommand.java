@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.command;
 
-import io.jangada.server.backup.SnapshotFile;
 import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcd.KVGrpc.KVBlockingStub;
 import io.jangada.cli.answer.TraceAnswer;
 import io.jangada.cli.print.Printer;
-import io.jangada.server.trace.RequestTrace;
+import io.jangada.server.internal.trace.RequestTrace;
 import io.jangada.toolclient.output.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.demo;
 
-import io.jangada.server.console.ConsoleFiles;
+import io.jangada.server.internal.console.ConsoleFiles;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -2,7 +2,7 @@
 package io.jangada.cli.demo;
 
 import com.google.gson.JsonObject;
-import io.jangada.server.transport.internal.calls.ConsoleHeaders;
+import io.jangada.server.internal.transport.calls.ConsoleHeaders;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

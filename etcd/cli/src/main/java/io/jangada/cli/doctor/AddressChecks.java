@@ -8,7 +8,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.lifecycle.internal.StartRehearsal;
+import io.jangada.server.internal.lifecycle.StartRehearsal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

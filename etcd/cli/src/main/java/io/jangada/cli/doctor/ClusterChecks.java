@@ -5,12 +5,12 @@ import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
 import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.cli.doctor.Survey.Silent;
-import io.jangada.server.error.EtcdError;
-import io.jangada.server.services.internal.health.Check;
-import io.jangada.server.services.internal.health.LagFacts;
-import io.jangada.server.services.internal.health.QuorumFacts;
-import io.jangada.server.services.internal.health.Report;
-import io.jangada.server.services.internal.health.StoreFacts;
+import io.jangada.server.internal.error.EtcdError;
+import io.jangada.server.internal.health.Check;
+import io.jangada.server.internal.health.LagFacts;
+import io.jangada.server.internal.health.QuorumFacts;
+import io.jangada.server.internal.health.Report;
+import io.jangada.server.internal.health.StoreFacts;
 import io.jangada.toolclient.output.GoText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -256,7 +256,7 @@ public record ClusterChecks(Survey survey) {
                 .collect(Collectors.toMap(Member::getID, Member::getName, (first, next) -> first));
         boolean leaderJudges = survey.seen().stream()
                 .anyMatch(one -> one.status().getLeader() == one.id() && one.report().isPresent());
-        List<io.jangada.server.services.internal.health.Finding> found = new ArrayList<>();
+        List<io.jangada.server.internal.health.Finding> found = new ArrayList<>();
         for (Seen one : survey.seen()) {
             StatusResponse status = one.status();
             String name = name(one.id());

@@ -2,7 +2,7 @@
 package io.jangada.cli.doctor;
 
 import io.jangada.cli.doctor.Survey.Seen;
-import io.jangada.server.services.internal.health.OriginFacts;
+import io.jangada.server.internal.health.OriginFacts;
 import io.jangada.toolclient.output.GoText;
 
 /**

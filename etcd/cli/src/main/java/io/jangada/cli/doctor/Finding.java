@@ -22,7 +22,7 @@ public record Finding(Level level, String check, String fact, String advice) {
     }
 
     /** A finding of a member's own judgement. */
-    static Finding of(io.jangada.server.services.internal.health.Finding found) {
+    static Finding of(io.jangada.server.internal.health.Finding found) {
         return switch (found.level()) {
             case WARNING -> warning(found.check(), found.text(), found.advice());
             case PROBLEM -> problem(found.check(), found.text(), found.advice());

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.doctor;
 
-import io.jangada.server.services.internal.health.Check;
-import io.jangada.server.services.internal.health.OriginFacts;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
+import io.jangada.server.internal.health.Check;
+import io.jangada.server.internal.health.OriginFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

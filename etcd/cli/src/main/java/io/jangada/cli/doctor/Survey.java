@@ -4,7 +4,7 @@ package io.jangada.cli.doctor;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.Member;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.server.services.internal.health.Report;
+import io.jangada.server.internal.health.Report;
 import io.jangada.toolclient.connection.EtcdClient;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.jangada.cli.tracing;
 
 import com.google.common.net.InetAddresses;
 import io.grpc.Status;
-import io.jangada.server.trace.Sampler;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.internal.trace.Sampler;
+import io.jangada.server.internal.trace.Trace;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.Tracer;

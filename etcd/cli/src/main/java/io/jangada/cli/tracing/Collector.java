@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.TracingConfig;
-import io.jangada.server.trace.Sampler;
+import io.jangada.server.internal.trace.Sampler;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;

@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
-import io.jangada.server.grpc.ClientContext;
+import io.jangada.server.internal.net.ClientContext;
 import java.io.IOException;
 import java.net.URI;
 import java.util.stream.Collectors;

@@ -20,7 +20,7 @@ import io.jangada.network.tls.TestAuthority;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.config.TracingConfig;
-import io.jangada.server.trace.Trace;
+import io.jangada.server.internal.trace.Trace;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceResponse;
 import io.opentelemetry.proto.collector.trace.v1.TraceServiceGrpc;

@@ -6,7 +6,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.PeerTrust;
 import io.jangada.network.tls.TlsOptions;
 import io.jangada.network.tls.TlsOptions.SourceAddress;
-import io.jangada.server.config.internal.ClientAlpn;
+import io.jangada.server.internal.net.ClientAlpn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

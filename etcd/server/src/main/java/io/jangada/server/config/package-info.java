@@ -1,8 +1,5 @@
-/**
- * A member's configuration: etcd's flags, parsed and checked. Immutable values.
- *
- * <p>Layer: shared.
- */
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** A member's configuration: etcd's flags, parsed and checked. Immutable values. */
 @NullMarked
 package io.jangada.server.config;
 

@@ -1,8 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
- * The scheduler, and the tables and helpers that all layers use. Nothing here uses a higher layer.
+ * The server's implementation, with one package for each subject. None of it is API.
  *
- * <p>Layer: shared.
+ * <p>{@code lifecycle} assembles a member. A call then passes through {@code transport}, {@code admission}, a service in {@code rpc}, the
+ * package of its subject, such as {@code kv}, and {@code member}, which proposes it. {@code apply} applies the committed entry.
+ * docs/reference/code.md says which package may use which.
  */
 @NullMarked
 package io.jangada.server.internal;

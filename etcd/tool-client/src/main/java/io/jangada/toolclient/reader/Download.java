@@ -3,7 +3,7 @@ package io.jangada.toolclient.reader;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
-import io.jangada.server.backup.internal.SnapshotContent;
+import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;

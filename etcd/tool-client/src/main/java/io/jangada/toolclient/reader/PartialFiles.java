@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.toolclient.reader;
 
-import io.jangada.server.lifecycle.internal.directory.DirectoryMove;
+import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.wal.disk.DirectoryLock;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;

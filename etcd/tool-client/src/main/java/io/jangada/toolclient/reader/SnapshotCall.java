@@ -11,7 +11,7 @@ import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.SnapshotRequest;
 import io.jangada.api.etcd.SnapshotResponse;
 import io.jangada.api.etcd.StatusResponse;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;

@@ -9,7 +9,7 @@ import io.jangada.api.etcd.AuthenticateResponse;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.api.internal.StandbyQuery;
 import io.jangada.api.internal.Users;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcd.SnapshotResponse;
-import io.jangada.server.backup.SnapshotFile;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.toolclient.connection.EtcdClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

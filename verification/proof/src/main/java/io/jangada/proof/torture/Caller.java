@@ -14,7 +14,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.TxnResponse;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.wire.EtcdWords;
 import java.net.ConnectException;
 import java.util.Set;

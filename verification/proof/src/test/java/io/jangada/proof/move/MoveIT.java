@@ -28,7 +28,7 @@ import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.TcpProxy;
-import io.jangada.server.apply.internal.Fences;
+import io.jangada.server.internal.apply.Fences;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

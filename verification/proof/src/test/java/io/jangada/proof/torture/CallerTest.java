@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.jangada.checker.history.Response;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.io.EOFException;
 import java.net.ConnectException;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.backup;
 
-import io.jangada.server.backup.internal.OlderEtcd;
+import io.jangada.server.internal.etcdfiles.OlderEtcd;
 import io.jangada.toolclient.reader.PartialFiles;
 import java.io.IOException;
 import java.nio.file.Path;

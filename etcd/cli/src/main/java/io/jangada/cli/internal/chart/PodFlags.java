@@ -1,11 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.chart;
 
-import io.jangada.server.cluster.ClusterIds;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.internal.cluster.ClusterIds;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;

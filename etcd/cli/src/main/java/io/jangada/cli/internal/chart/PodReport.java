@@ -4,7 +4,7 @@ package io.jangada.cli.internal.chart;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import io.netty.util.NetUtil;
 import java.io.FileNotFoundException;
 import java.io.IOException;

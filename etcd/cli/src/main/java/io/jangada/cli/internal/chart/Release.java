@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.chart;
 
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.jangada.cli.internal.chart;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ package io.jangada.cli.internal.chart;
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
 import io.jangada.cli.internal.http.SmallHttpServer;
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

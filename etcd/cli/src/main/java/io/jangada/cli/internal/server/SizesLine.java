@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.cli.internal.server;
 
-import io.jangada.server.apply.internal.EntryMemory;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.apply.EntryMemory;
+import io.jangada.server.internal.sizes.Sizes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.ClientOptions;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.toolclient.connection.Refusals;
 import io.jangada.toolclient.output.ByteText;
 import io.jangada.toolclient.output.CommandFailure;

@@ -10,7 +10,7 @@ import io.jangada.api.internal.SpaceReport;
 import io.jangada.api.internal.SpaceRequest;
 import io.jangada.api.internal.SpaceResponse;
 import io.jangada.cli.print.StandardError;
-import io.jangada.server.services.internal.health.ReportService;
+import io.jangada.server.internal.health.ReportService;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.output.GoText;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.jangada.api.internal.SpaceUse;
 import io.jangada.cli.doctor.Finding;
 import io.jangada.cli.doctor.Findings;
 import io.jangada.cli.doctor.Survey;
-import io.jangada.server.services.internal.health.Check;
+import io.jangada.server.internal.health.Check;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;

@@ -6,7 +6,7 @@ import io.jangada.cli.demo.DemoPorts;
 import io.jangada.cli.internal.server.OldGeneration;
 import io.jangada.cli.internal.server.ServerCommand;
 import io.jangada.server.EtcdServer;
-import io.jangada.server.lifecycle.internal.ports.LoopbackKeys;
+import io.jangada.server.internal.ports.LoopbackKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.jangada.api.etcd.TxnResponse;
 import io.jangada.api.etcd.WatchCreateRequest;
 import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
-import io.jangada.server.grpc.ClientContext;
+import io.jangada.server.internal.net.ClientContext;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.jangada.cli.internal.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

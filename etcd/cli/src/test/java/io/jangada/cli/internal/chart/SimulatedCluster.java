@@ -4,7 +4,7 @@ package io.jangada.cli.internal.chart;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.services.internal.health.MemberView;
+import io.jangada.server.internal.health.MemberView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

@@ -2,7 +2,7 @@
 package io.jangada.server.internal.scheduler;
 
 import io.jangada.server.config.ClientLimits;
-import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.sizes.Sizes;
 
 /** The size of each lane. Immutable. */
 public record Capacities(Sizes sizes, ClientLimits limits) {

@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
  * Limits the requests per second, for each client and for each method. A burst may use the allowance of one second at once. Lease renewals
  * and health checks always pass. Thread-safe: a lock is held for a moment.
  */
-public final class Rates {
+final class Rates {
     /** The number of clients with a count of their own. Beyond that, the client that was inactive for the longest time starts from zero. */
-    public static final int CLIENTS_MAX = 4_096;
+    static final int CLIENTS_MAX = 4_096;
 
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -31,19 +31,19 @@ public final class Rates {
     };
 
     /** {@code nanos} is a clock that never goes back. */
-    public Rates(ClientLimits limits, LongSupplier nanos) {
+    Rates(ClientLimits limits, LongSupplier nanos) {
         this.limits = limits;
         this.nanos = nanos;
     }
 
     /** Whether a limit may apply to {@code method}. */
-    public boolean limits(MethodDescriptor<?, ?> method) {
+    boolean limits(MethodDescriptor<?, ?> method) {
         return (limits.userRequestsPerSecond() > 0 || !limits.methodRequestsPerSecond().isEmpty())
                 && !MethodTable.of(method).is(ApiMethod.Trait.UNLIMITED);
     }
 
     /** Counts a request and returns whether it may pass. A refused request does not count for the client or the method. */
-    public synchronized boolean passes(ClientName client, String method) {
+    synchronized boolean passes(ClientName client, String method) {
         long now = nanos.getAsLong();
         int ofClient = limits.userRequestsPerSecond();
         int ofMethod = limits.methodRequestsPerSecond().getOrDefault(method, 0);

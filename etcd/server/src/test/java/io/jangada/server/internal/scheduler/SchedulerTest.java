@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.server.config.ClientLimits;
-import io.jangada.server.config.internal.Sizes;
+import io.jangada.server.internal.sizes.Sizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

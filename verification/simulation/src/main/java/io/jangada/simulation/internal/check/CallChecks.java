@@ -3,7 +3,7 @@ package io.jangada.simulation.internal.check;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.Stage;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.check;
 
-import io.jangada.server.apply.ApplyResult;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.apply.ApplyResult;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import java.util.HashMap;
 import java.util.Map;

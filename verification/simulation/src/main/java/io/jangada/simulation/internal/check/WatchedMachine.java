@@ -8,7 +8,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.checker.history.Request;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.wire.EtcdWords;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import java.util.ArrayList;

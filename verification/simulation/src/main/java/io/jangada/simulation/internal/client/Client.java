@@ -9,7 +9,7 @@ import io.jangada.api.etcd.AuthGrpc;
 import io.jangada.api.etcd.AuthenticateRequest;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.RangeRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.internal.seed.Chance;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;

@@ -10,7 +10,7 @@ import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
 import io.jangada.checker.history.WatchRecorder;
 import io.jangada.checker.history.WatchRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.wire.EtcdWords;
 import java.util.Set;

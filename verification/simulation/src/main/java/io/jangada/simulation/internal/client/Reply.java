@@ -2,7 +2,7 @@
 package io.jangada.simulation.internal.client;
 
 import io.grpc.Status;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.check.CallChecks;
 import java.util.List;
 import java.util.Optional;

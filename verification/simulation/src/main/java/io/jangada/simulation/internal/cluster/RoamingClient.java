@@ -10,7 +10,7 @@ import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Operation;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.client.ApiRequest;
 import io.jangada.simulation.internal.client.RandomRequests;
 import io.jangada.simulation.internal.client.Recorder;

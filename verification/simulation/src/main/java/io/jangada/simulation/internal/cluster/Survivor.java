@@ -5,7 +5,7 @@ import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.internal.StoppedHost;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.check.WatchedMachine;
 import io.jangada.simulation.internal.kit.DurableLog;

@@ -2,7 +2,7 @@
 package io.jangada.simulation.internal.faults;
 
 import io.jangada.mvcc.ReadView;
-import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.apply.Applier;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.RarePoints;
 import io.jangada.simulation.internal.seed.Chance;

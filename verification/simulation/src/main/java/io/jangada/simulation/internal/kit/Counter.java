@@ -4,7 +4,7 @@ package io.jangada.simulation.internal.kit;
 import com.google.protobuf.Empty;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.MemoryState;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 
 /**
  * The state of a {@code Shard}: the number of its commands. It returns that number as the server returns a revision, so the same

@@ -6,7 +6,7 @@ import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.simulation.internal.check.CounterHistory;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.RarePoints;

@@ -40,7 +40,7 @@ import io.jangada.api.etcd.StatusRequest;
 import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.health.HealthListRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@
 package io.jangada.simulation.internal.workload;
 
 import io.jangada.api.etcd.KVGrpc;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Reply;
 import io.jangada.simulation.internal.kit.Stage;

@@ -7,7 +7,7 @@ import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
 import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.Request;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.client.Call;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.wire.EtcdWords;

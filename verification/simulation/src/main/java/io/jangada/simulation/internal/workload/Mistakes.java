@@ -31,7 +31,7 @@ import io.jangada.api.etcd.MemberAddRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.TxnRequest;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Reply;

@@ -8,7 +8,7 @@ import io.jangada.checker.history.Bytes;
 import io.jangada.checker.history.KeyRange;
 import io.jangada.checker.history.Request;
 import io.jangada.checker.history.Response;
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.check.CallChecks;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Recorder;

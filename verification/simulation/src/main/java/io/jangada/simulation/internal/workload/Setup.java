@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.workload;
 
-import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.apply.Applier;
 import io.jangada.simulation.internal.seed.Chance;
 import java.time.Duration;
 import java.util.List;

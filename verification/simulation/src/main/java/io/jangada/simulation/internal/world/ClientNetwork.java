@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.world;
 
-import io.jangada.server.error.EtcdError;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.Stage;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.socket.ListeningSocket;

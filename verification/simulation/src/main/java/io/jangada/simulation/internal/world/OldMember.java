@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.world;
 
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 
 /**
  * A member of an earlier cluster with the same cluster ID. It may come back at any time. Immutable.

@@ -11,7 +11,7 @@ import io.jangada.raftnode.MemoryStateMachine;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.server.apply.ApplyResult;
+import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.check.CounterHistory;
 import io.jangada.simulation.internal.check.Invariants;

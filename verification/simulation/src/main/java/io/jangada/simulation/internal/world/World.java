@@ -6,7 +6,7 @@ import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.server.services.internal.origin.Origin;
+import io.jangada.server.internal.cluster.Origin;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.Size;

@@ -3,7 +3,7 @@ package io.jangada.simulation.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.apply.Applier;
+import io.jangada.server.internal.apply.Applier;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.Simulation;

@@ -1,0 +1,40 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.auth;
+
+import io.grpc.Attributes;
+import io.grpc.ServerCall;
+import io.jangada.network.tls.CertificateNames;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/** The common name in a client's certificate, as an attribute of the connection. Pure functions, for any thread. */
+public final class CertificateUser {
+    private static final Attributes.Key<String> KEY = Attributes.Key.create("certificate-user");
+
+    private CertificateUser() {}
+
+    /** Adds the name to the attributes of a connection after its handshake, if the client has sent a certificate. The name may be empty. */
+    public static Attributes add(Attributes attributes, SSLSession session) {
+        return commonName(session)
+                .map(name -> attributes.toBuilder().set(KEY, name).build()).orElse(attributes);
+    }
+
+    private static Optional<String> commonName(SSLSession session) {
+        try {
+            Certificate[] chain = session.getPeerCertificates();
+            return chain.length > 0 && chain[0] instanceof X509Certificate certificate
+                    ? CertificateNames.commonName(certificate).or(() -> Optional.of(""))
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException none) {
+            return Optional.empty();
+        }
+    }
+
+    /** The name for the connection of {@code call}; empty for a call within the process. */
+    public static Optional<String> of(ServerCall<?, ?> call) {
+        return Optional.ofNullable(call.getAttributes().get(KEY));
+    }
+}

@@ -1,0 +1,225 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.cluster;
+
+import io.jangada.api.membership.Member;
+import io.jangada.api.membership.RaftAttributes;
+import io.jangada.mvcc.ReadView;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raftnode.ChangeRefusal;
+import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.Membership;
+import io.jangada.raftnode.MembershipResult;
+import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.server.internal.apply.Members;
+import io.jangada.server.internal.error.EtcdError;
+import io.jangada.server.internal.member.LocalMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+
+/**
+ * Changes the membership, on the leader. A new voter starts as a learner, and votes once it has the log: see {@link VoterPromotion}. So a
+ * new member that is never started, or started wrongly, does not cost the quorum. Thread-safe; loops call the answers, which must not
+ * block.
+ */
+public final class ClusterChanges {
+    private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final LocalMember member;
+    private final LongPredicate connected;
+    private final ClusterRules rules;
+
+    /** Receives the outcome of a change. One of the methods is called, once. */
+    public interface Answer {
+        /**
+         * The change is complete.
+         *
+         * @param members after the change
+         */
+        void done(List<Member> members);
+
+        /** The change was refused, or its outcome is unknown: {@code error} says which. */
+        void failed(EtcdError error);
+    }
+
+    /**
+     * Changes the membership through {@code member}.
+     *
+     * @param connected whether this member has a connection to another one
+     */
+    public ClusterChanges(LocalMember member, LongPredicate connected) {
+        this.member = member;
+        this.connected = id -> id == member.memberId() || connected.test(id);
+        this.rules = new ClusterRules(member.config().strictReconfigCheck(),
+                member.config().maxLearners());
+    }
+
+    /**
+     * Makes {@code change} if this member leads. Otherwise it changes nothing and answers {@link EtcdError#NOT_LEADER}. While another
+     * change is in progress, it waits, up to the request timeout.
+     */
+    public void make(ClusterChange change, Answer answer) {
+        attempt(change, answer, member.nanos() + member.config().requestTimeout().toNanos());
+    }
+
+    private void attempt(ClusterChange change, Answer answer, long deadlineNanos) {
+        if (!member.status().isLeader()) {
+            answer.failed(EtcdError.NOT_LEADER);
+            return;
+        }
+        /* After this read, this member has applied all changes of earlier leaders. */
+        member.readIndex(() -> member.loop().execute(() -> check(change, answer, deadlineNanos)),
+                answer::failed);
+    }
+
+    private void check(ClusterChange change, Answer answer, long deadlineNanos) {
+        Optional<EtcdError> refusal = change instanceof ClusterChange.Add && wasRemoved(change.id())
+                ? Optional.of(EtcdError.MEMBER_NOT_FOUND) // etcd: ErrIDRemoved
+                : rules.refusal(change, members(), connected);
+        if (refusal.isPresent()) {
+            answer.failed(refusal.get());
+            return;
+        }
+        if (rules.isStrict() && change.equals(new ClusterChange.Remove(member.memberId()))) {
+            handOver(change, answer, deadlineNanos);
+            return;
+        }
+        var ignored = begin(change).whenComplete((result, failure) -> {
+            if (failure != null) {
+                answer.failed(EtcdError.STOPPED);
+                return;
+            }
+            switch (result) {
+                case ChangeResult.Done done -> answer.done(members());
+                case ChangeResult.Unknown unknown ->
+                    answer.failed(unknown.cause() == UnknownCause.STOPPED
+                            ? EtcdError.STOPPED
+                            : EtcdError.TIMEOUT);
+                case ChangeResult.Refused refused ->
+                    refused(refused.reason(), change, answer, deadlineNanos);
+            }
+        });
+    }
+
+    /* A leader that removes itself might not learn that the removal is committed, and could not answer. So it transfers the leadership
+     * first, and its successor removes it. */
+    private void handOver(ClusterChange change, Answer answer, long deadlineNanos) {
+        var ignored = GroupInternals.of(member.node()).handOver().thenAcceptAsync(isPossible -> {
+            RaftStatus status = member.node().status();
+            if (status.stopped()) {
+                answer.failed(EtcdError.STOPPED);
+            } else if (!status.isLeader()) {
+                answer.failed(EtcdError.NOT_LEADER);
+            } else if (isPossible) {
+                refused(ChangeRefusal.LEADS, change, answer, deadlineNanos);
+            } else {
+                answer.failed(EtcdError.UNHEALTHY);
+            }
+        }, member.loop());
+    }
+
+    private boolean wasRemoved(long id) {
+        try (ReadView view = member.store().view()) {
+            return Members.removed(view).contains(id);
+        }
+    }
+
+    private List<Member> members() {
+        try (ReadView view = member.store().view()) {
+            return Members.all(view);
+        }
+    }
+
+    private CompletableFuture<ChangeResult> begin(ClusterChange change) {
+        Membership membership = member.node().membership();
+        return switch (change) {
+            case ClusterChange.Add(long id, PeerUrls urls, boolean isLearner) -> membership
+                    .addLearner(new io.jangada.raftnode.Member(id, urls.addresses()),
+                            attachment(id, urls, isLearner));
+            case ClusterChange.Remove(long id) -> rules.isStrict()
+                    ? membership.remove(id)
+                    : removeUnchecked(id);
+            case ClusterChange.Update(long id, PeerUrls urls) -> membership.update(
+                    new io.jangada.raftnode.Member(id, urls.addresses()),
+                    attachment(id, urls, false));
+            case ClusterChange.Promote(long id) -> promote(id);
+        };
+    }
+
+    /* Refuses to promote a learner that is far behind, as etcd does. If the call waited instead, it might promote the learner after its
+     * client has given up, and a repeated call would fail. A member that no longer leads has no progress to check, so the new
+     * leader must get the request. */
+    private CompletableFuture<ChangeResult> promote(long id) {
+        return member.node().coreStatus()
+                .thenCompose(core -> connected.test(id) && VoterPromotion.isNear(id, core)
+                        ? member.node().membership().promote(id)
+                        : CompletableFuture.completedFuture(new ChangeResult.Refused(
+                                core.progress().isEmpty()
+                                        ? ChangeRefusal.NOT_LEADER
+                                        : ChangeRefusal.NOT_CAUGHT_UP,
+                                member.memberId(),
+                                "member " + Long.toHexString(id)
+                                        + " cannot be promoted until it is connected and"
+                                        + " has caught up with the leader")));
+    }
+
+    private static Bytes attachment(long id, PeerUrls urls, boolean isLearner) {
+        return Bytes.wrap(Member.newBuilder().setID(id).setRaftAttributes(RaftAttributes
+                .newBuilder().addAllPeerUrls(urls.texts()).setIsLearner(isLearner)).build()
+                .toByteArray());
+    }
+
+    /* With --strict-reconfig-check=false, the operator is responsible for the quorum. The removal has two steps, as in Membership. */
+    private CompletableFuture<ChangeResult> removeUnchecked(long id) {
+        // The core refuses the second step until it has heard that the first is applied. A retry of both steps could fail in the same way.
+        if (member.status().confState().learners().contains(id)) {
+            return changeUnchecked(ConfChangeType.REMOVE_NODE, id);
+        }
+        return changeUnchecked(ConfChangeType.ADD_LEARNER_NODE, id)
+                .thenCompose(first -> first instanceof ChangeResult.Done
+                        ? changeUnchecked(ConfChangeType.REMOVE_NODE, id)
+                        : CompletableFuture.completedFuture(first));
+    }
+
+    private CompletableFuture<ChangeResult> changeUnchecked(ConfChangeType type, long id) {
+        ConfChange change = new ConfChange.V2(ConfChangeTransition.AUTO,
+                List.of(new ConfChangeSingle(type, id)), Bytes.EMPTY);
+        return member.node().changeMembership(change).thenApply(result -> switch (result) {
+            case MembershipResult.Changed changed -> new ChangeResult.Done(changed.confState());
+            case MembershipResult.Refused refused -> new ChangeResult.Refused(
+                    ChangeRefusal.NOT_TAKEN, refused.leader(), refused.reason().name());
+            case MembershipResult.Invalid invalid -> new ChangeResult.Refused(
+                    ChangeRefusal.CHANGE_IN_PROGRESS, 0, invalid.explanation());
+            case MembershipResult.Unknown unknown -> new ChangeResult.Unknown(unknown.cause(), 0);
+        });
+    }
+
+    private void refused(ChangeRefusal reason, ClusterChange change, Answer answer,
+            long deadlineNanos) {
+        EtcdError error = switch (reason) {
+            case NOT_LEADER -> EtcdError.NOT_LEADER;
+            case UNKNOWN_MEMBER -> EtcdError.MEMBER_NOT_FOUND;
+            case ALREADY_THERE -> change instanceof ClusterChange.Promote
+                    ? EtcdError.MEMBER_NOT_LEARNER
+                    : EtcdError.MEMBER_EXISTS;
+            case WOULD_LOSE_QUORUM -> EtcdError.UNHEALTHY;
+            case NOT_CAUGHT_UP -> EtcdError.LEARNER_NOT_READY;
+            case LEADS, CHANGE_IN_PROGRESS, NOT_TAKEN -> EtcdError.TIMEOUT;
+            case STOPPED -> EtcdError.STOPPED;
+        };
+        boolean waits = error == EtcdError.TIMEOUT && member.nanos() - deadlineNanos < 0;
+        if (waits) {
+            member.loop().schedule(() -> attempt(change, answer, deadlineNanos), RETRY_NANOS);
+        } else {
+            answer.failed(error);
+        }
+    }
+}

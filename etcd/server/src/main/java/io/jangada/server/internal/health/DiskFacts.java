@@ -1,0 +1,89 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.health;
+
+import io.jangada.server.internal.text.ByteSizes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a member knows of its disks. Immutable.
+ *
+ * @param isFull whether the log or the state waits for room
+ * @param rooms the file systems of its directories
+ * @param forcing the duration of the log's current force so far
+ * @param slowForce the latest slow force within {@link History#MEMORY}; zero if there was none
+ * @param failedToRead whether it has lately failed to read old entries
+ * @param setAside the files and directories that it has set aside
+ */
+record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration slowForce,
+        boolean failedToRead, List<Path> setAside) {
+
+    /** The member logs a force that takes so long. */
+    static final Duration SLOW_FORCE = Duration.ofMillis(500);
+    /** Writes time out after about this time. */
+    static final Duration HANGING_FORCE = Duration.ofSeconds(5);
+    private static final long ROOM_BYTES_MIN = 1L << 30;
+    private static final int ROOM_PERCENT_MIN = 5;
+    private static final String MAKE_ROOM = "Free up disk space, but do not delete the member's log or database"
+            + " files. Check usage with df, df -i and quota.";
+
+    /** The file system of {@code directory}. */
+    record Room(Path directory, long usableBytes, long totalBytes) {
+        boolean isLow() {
+            return usableBytes < ROOM_BYTES_MIN
+                    && 100.0 * usableBytes < (double) ROOM_PERCENT_MIN * totalBytes;
+        }
+    }
+
+    List<Finding> judge(String name) {
+        return Stream.of(room(name), speed(name), damage(name)).flatMap(List::stream).toList();
+    }
+
+    private List<Finding> room(String name) {
+        if (isFull) {
+            return List.of(Finding.problem(Check.DISK,
+                    "the disk of " + name + " is full, and the member refuses writes",
+                    MAKE_ROOM + " The member resumes automatically once there is space."));
+        }
+        return rooms.stream().filter(Room::isLow).map(room -> Finding.warning(Check.DISK,
+                "the disk of " + name + " is nearly full: " + ByteSizes.text(room.usableBytes())
+                        + " are free in "
+                        + room.directory(),
+                MAKE_ROOM)).toList();
+    }
+
+    private List<Finding> speed(String name) {
+        if (forcing.compareTo(HANGING_FORCE) >= 0) {
+            return List.of(Finding.problem(Check.FSYNC,
+                    "the disk of " + name + " hangs: an fsync of the log has not completed after "
+                            + Spans.text(forcing),
+                    "Check the kernel log for I/O errors. The member resumes when the fsync completes."));
+        }
+        return slowForce.isZero()
+                ? List.of()
+                : List.of(Finding.warning(Check.FSYNC,
+                        "the disk of " + name + " is slow: an fsync of the log took at least "
+                                + Spans.text(slowForce) + " in the last minute",
+                        "Look for other processes that use the disk, or put --wal-dir on a faster disk."));
+    }
+
+    private List<Finding> damage(String name) {
+        List<Finding> found = new ArrayList<>();
+        if (failedToRead) {
+            found.add(Finding.warning(Check.DATA, name + " cannot read old entries of its log",
+                    "Check the disk. The member keeps running, and sends a snapshot to any follower that needs those entries."));
+        }
+        if (!setAside.isEmpty()) {
+            found.add(Finding.warning(Check.DATA, name
+                    + " has set aside corrupt or outdated data: "
+                    + setAside.get(0)
+                    + (setAside.size() == 1 ? "" : " and " + (setAside.size() - 1) + " more"),
+                    "See the member's log for the reason, and check the disk. Once the member votes again and you"
+                            + " have confirmed that no writes are missing, delete *.corrupt and *.damaged."));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,164 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.server.internal.restore;
+
+import io.jangada.server.StartException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.datadir.DataDirectory;
+import io.jangada.server.internal.datadir.DirectoryMove;
+import io.jangada.server.internal.datadir.RenameLock;
+import io.jangada.server.internal.etcdfiles.EtcdLog;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
+import io.jangada.server.internal.text.StartErrors;
+import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Gives an imported data directory back to etcd, as etcd left it. etcd then lacks everything that the cluster has done since the import.
+ * This deletes no data: Jangada's member stays, in a data directory of its own.
+ *
+ * <p>After an interruption, the next call continues:
+ * <ol>
+ * <li>{@code member.etcd} is renamed to {@code member.returning}. From now on, Jangada refuses to start.
+ * <li>If the log has its own directory, Jangada's files move to a subdirectory {@code member.jangada} there, and etcd's files move back.
+ * <li>{@code member} moves into the directory {@code member.jangada}.
+ * <li>{@code member.returning} is renamed to {@code member}.
+ * </ol>
+ *
+ * <p>For a command's thread, which it blocks.
+ */
+public final class EtcdRollback {
+    private static final String KEPT = "member.jangada";
+
+    private final ImportPlaces places;
+    private final Disk disk = new FileDisk();
+
+    private EtcdRollback(ImportPlaces places) {
+        this.places = places;
+    }
+
+    /**
+     * Puts etcd's files back in place of Jangada's.
+     *
+     * @param config of the member; only its directories are used
+     * @return the data directory that now has Jangada's member; empty if the data directory was etcd's already. If the log has its own
+     *     directory, Jangada's log is in a subdirectory of the same name there
+     * @throws StartException if the member runs, or etcd's data is missing or damaged; nothing has changed then. Also if the disk fails;
+     *     then call this method again
+     */
+    public static Optional<Path> run(ServerConfig config) throws StartException {
+        try {
+            return new EtcdRollback(ImportPlaces.of(config)).run();
+        } catch (IOException failed) {
+            throw StartErrors.because(failed, config);
+        }
+    }
+
+    private Optional<Path> run() throws StartException, IOException {
+        if (!disk.exists(places.returning()) && !disk.exists(places.member())) {
+            throw noMember();
+        }
+        RenameLock lock = RenameLock.take(places.dataDir(), places.dataDir());
+        try (lock) {
+            return beginOrResume();
+        }
+    }
+
+    private Optional<Path> beginOrResume() throws StartException, IOException {
+        if (disk.exists(places.returning())) {
+            places.requireEtcdLog(places.returning());
+            disk.syncDirectory(places.dataDir());
+            return Optional.of(finish());
+        }
+        if (DataDirectory.hasMember(places.dataDir())) {
+            try (DataDirectory locked = DataDirectory.open(places.dataDir(), () -> {
+                throw noMember();
+            })) {
+                begin(locked.identity().memberId());
+            }
+            return Optional.of(finish());
+        }
+        if (disk.exists(ImportPlaces.database(places.member()))) {
+            disk.syncDirectory(places.dataDir()); // The last step of an earlier call may not be durable.
+            return Optional.empty();
+        }
+        throw noMember();
+    }
+
+    private StartException noMember() {
+        return new StartException("there is no member in " + places.dataDir()
+                + "; check --data-dir. If an import from etcd was interrupted in that directory, start Jangada"
+                + " once to finish the import");
+    }
+
+    private void begin(long memberId) throws StartException, IOException {
+        Path etcd = places.latest(ImportPlaces.KEPT_ETCD);
+        if (!disk.exists(etcd)) {
+            throw new StartException(
+                    "cannot roll back, because etcd's original data is not in " + etcd
+                            + ": save a snapshot instead, and restore the same snapshot on every etcd member. For"
+                            + " etcd 3.4 to 3.6, save the snapshot with --for-older-etcd: see"
+                            + " docs/server/moving.md#by-a-snapshot");
+        }
+        places.requireEtcdLog(etcd);
+        requireOwn(etcd, memberId);
+        Path kept = places.latest(KEPT);
+        if (!DirectoryMove.contents(kept).isEmpty()) {
+            kept = places.next(KEPT);
+        }
+        if (places.isLogApart() && !DirectoryMove.contents(keptLog(kept)).isEmpty()) {
+            throw new StartException(
+                    keptLog(kept) + " has the log of an earlier rollback: move it out of"
+                            + " --wal-dir, and run the command again");
+        }
+        disk.createDirectories(kept);
+        DirectoryMove.rename(etcd, places.returning());
+    }
+
+    /** Throws unless etcd's log is readable, continues its database, and belongs to this member. */
+    private void requireOwn(Path etcd, long memberId) throws StartException, IOException {
+        try (SnapshotFile database = SnapshotFile.open(ImportPlaces.database(etcd))) {
+            long owner = EtcdLog.read(places.keptLogOf(etcd), database.cluster().applied().index())
+                    .memberId();
+            if (owner != memberId) {
+                throw new StartException("the write-ahead log in " + places.keptLogOf(etcd)
+                        + " belongs to member " + Long.toHexString(owner) + ", not to "
+                        + Long.toHexString(memberId) + ": check --data-dir and --wal-dir");
+            }
+        }
+    }
+
+    /** Takes the steps 2 to 4. May be repeated. */
+    private Path finish() throws IOException {
+        Path kept = places.latest(KEPT);
+        if (places.isLogApart()) {
+            exchangeLogs(keptLog(kept));
+        }
+        DirectoryMove.move(places.member(), kept.resolve("member"));
+        DirectoryMove.rename(places.returning(), places.member());
+        return kept;
+    }
+
+    private Path keptLog(Path kept) {
+        return places.walDir().resolve(DirectoryMove.name(kept));
+    }
+
+    private void exchangeLogs(Path kept) throws IOException {
+        disk.createDirectories(kept);
+        for (Path file : DirectoryMove.contents(places.walDir())) {
+            if (!EtcdLog.isFile(DirectoryMove.name(file))
+                    && !DirectoryMove.attributes(file).isDirectory()) {
+                DirectoryMove.moveInto(file, kept);
+            }
+        }
+        for (Path file : ImportPlaces.etcdLog(places.keptLog())) {
+            DirectoryMove.moveInto(file, places.walDir());
+        }
+        if (DirectoryMove.contents(places.keptLog()).isEmpty()) {
+            disk.delete(places.keptLog());
+        }
+        disk.syncDirectory(places.walDir());
+    }
+}

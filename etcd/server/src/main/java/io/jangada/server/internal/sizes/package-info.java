@@ -1,0 +1,6 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+/** Derives a member's memory sizes and thread counts from the machine's resources. */
+@NullMarked
+package io.jangada.server.internal.sizes;
+
+import org.jspecify.annotations.NullMarked;

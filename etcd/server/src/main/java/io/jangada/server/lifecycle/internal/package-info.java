@@ -1,9 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/**
- * Starts a member, wires its parts, and stops it. Start with {@code AssembledMember}. {@code Handlers} binds each method to its
- * service.
- */
-@NullMarked
-package io.jangada.server.lifecycle.internal;
-
-import org.jspecify.annotations.NullMarked;

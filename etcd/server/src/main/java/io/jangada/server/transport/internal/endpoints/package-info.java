@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The HTTP paths other than the JSON API: probes, metrics and the console. {@code HttpSite} gives each endpoint its path. */
-@NullMarked
-package io.jangada.server.transport.internal.endpoints;
-
-import org.jspecify.annotations.NullMarked;

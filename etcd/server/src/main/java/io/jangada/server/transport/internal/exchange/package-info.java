@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Represents a plain HTTP request and its response. Start with {@code HttpExchange}. */
-@NullMarked
-package io.jangada.server.transport.internal.exchange;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The JSON API: it turns HTTP requests and WebSockets into calls. Start with {@code Gateway}. */
-@NullMarked
-package io.jangada.server.transport.internal.gateway;
-
-import org.jspecify.annotations.NullMarked;

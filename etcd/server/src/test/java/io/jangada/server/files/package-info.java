@@ -1,6 +1,0 @@
-// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Fails and crashes each file call of work on real directories. */
-@NullMarked
-package io.jangada.server.files;
-
-import org.jspecify.annotations.NullMarked;
