@@ -2,8 +2,8 @@
 (*
 Changes of membership, and how a member detects that it has lost data.
 
-The repair here is that of the class OlderRepair, which a leader follows while a member runs 0.5.0 or an earlier release. Its promotion
-ends the loss, and it binds no log. Binding.tla has the repair among later releases.
+The repair here is simpler than the program's: its promotion ends the loss, and it binds no log. The releases up to 0.5.0 logged such
+repairs. Binding.tla has the program's repair.
 
 A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, damaged or put back to an older copy does
 not remember all of its promises. It must make no new ones before the leader has made it a learner, and then a voter again.
@@ -251,7 +251,7 @@ Confirm(p, m) ==
 The leader makes a member that has lost data a learner, and a voter again once it has caught up. An only voter first ends the loss; the
 promotion is then an ordinary Change.
 *)
-\* Class: OlderRepair
+\* Class: Rejoin
 Rejoin(l, m) ==
     /\ MayChange(l) /\ state[m] = "LOST_DATA" /\ l \notin unaware[m] \cup {m} /\ ~Promotes(disk[l].log, applied[l], m)
     /\ IF m \in Voters(l)

@@ -99,14 +99,12 @@ class IntroductionsTest {
     }
 
     static Bytes reply(Run known, boolean isAlive, long group) {
-        return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(),
-                Set.of(), Map.of(), Map.of(), FIRST, GroupSet.ANY).encode();
+        return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(), Map.of(), Map.of(), FIRST, GroupSet.ANY).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
-        return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Set.of(),
-                Map.of(group, new Electorate(1, voters)), Map.of(), FIRST, GroupSet.ANY)
+        return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Map.of(group, new Electorate(1, voters)), Map.of(), FIRST, GroupSet.ANY)
                 .encode();
     }
 
@@ -371,7 +369,7 @@ class IntroductionsTest {
         run(Duration.ofMillis(50));
 
         assertThat(listener.messages)
-                .contains(new ReportAnswer(COPY, true, Map.of(), Set.of(), Set.of(), Map.of(),
+                .contains(new ReportAnswer(COPY, true, Map.of(), Set.of(), Map.of(),
                         Map.of(), one, GroupSet.of(Set.of(1L))));
     }
 

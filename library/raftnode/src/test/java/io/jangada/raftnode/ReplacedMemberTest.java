@@ -4,17 +4,26 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfChangeSingle;
+import io.jangada.raft.model.ConfChangeTransition;
+import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.Binding;
-import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.repair.OlderRecords;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.wire.internal.FieldWriter;
+import io.jangada.wal.SlotFile;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -218,10 +227,8 @@ class ReplacedMemberTest {
         assertThat(bindingOf(1).logId()).isPositive();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void memberThatIsWipedDuringItsRepairBecomesAVoter(boolean hasOlderMember) throws IOException {
-        showEarlierRelease(3, hasOlderMember);
+    @Test
+    void memberThatIsWipedDuringItsRepairBecomesAVoter() throws IOException {
         voters.restartOn(1, new MemoryDisk());
         cluster.await(() -> hosts.node(2, 1).status().confState().learners().contains(1L),
                 "a learner");
@@ -229,7 +236,7 @@ class ReplacedMemberTest {
         voters.restartOn(1, new MemoryDisk());
 
         hosts.awaitVote(1, 1);
-        assertThat(bindingOf(1).logId() == 0).isEqualTo(hasOlderMember);
+        assertThat(bindingOf(1).logId()).isPositive();
         hosts.crash(3);
         hosts.write(2, 1, "with its acknowledgement");
     }
@@ -244,17 +251,20 @@ class ReplacedMemberTest {
         assertThat(GroupInternals.of(hosts.node(1, 1)).hasLostData()).isTrue();
     }
 
+    /** The demotion of release 0.5.0 does not record that the member was a voter. Only the member's disk does. */
     @Test
-    void repairAfterARollbackClearsTheBinding() throws IOException {
-        voters.restartOn(1, new MemoryDisk());
+    void memberThatAnEarlierReleaseHasDemotedBecomesAVoter() throws IOException {
+        proposeChange(ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
+        hosts.crash(1);
+        try (SlotFile file = SlotFile.open(cluster.disk(1), BINDINGS.resolveSibling(MemberRecord.FILE),
+                MemberRecord.VERSION, MemberRecord.SLOT_BYTES)) {
+            file.write(OlderRecords.withLossOfAVoter(file.content().orElseThrow(), 1));
+        }
+
+        voters.start(1);
+
         hosts.awaitVote(1, 1);
         assertThat(bindingOf(1).logId()).isPositive();
-        showEarlierRelease(3, true);
-
-        voters.restartOn(1, new MemoryDisk());
-
-        hosts.awaitVote(1, 1);
-        assertThat(bindingOf(1).logId()).isZero();
     }
 
     /** Release 0.5.0 applies the second repair on member 3, and leaves the file with the first binding as it is. */
@@ -266,15 +276,13 @@ class ReplacedMemberTest {
         }
         wipeFirstHost(hasManyGroups);
         MemoryDisk beforeRollback = cluster.disk(3).afterCrash();
-        showEarlierRelease(3, true);
-        wipeFirstHost(hasManyGroups);
+        endOlderRepairOfFirstMember();
         voters.writeMany();
         hosts.pause();
         hosts.crash(3);
         cluster.disk(3).putBack(BINDINGS, beforeRollback);
 
         hosts.open(3);
-        showEarlierRelease(3, false);
         hosts.startStored(3);
         hosts.pause();
         assertThat(hosts.node(3, 1).running().reported().repair().bindings().of(1).logId())
@@ -285,6 +293,24 @@ class ReplacedMemberTest {
 
         voters.restartOn(1, cluster.disk(1));
         hosts.write(3, 1, "after its restart");
+    }
+
+    /** Leaves what a repair by release 0.5.0 leaves: an entry that clears the binding, and a member whose log has no ID. */
+    private void endOlderRepairOfFirstMember() {
+        proposeChange(ConfChangeType.UPDATE_NODE,
+                new FieldWriter().bytes(Bytes.utf8("jangada-rejoin:")).int64(77).toBytes());
+        assertThat(bindingOf(1).isCleared()).isTrue();
+        GroupRepair repair = hosts.node(1, 1).running().reported().repair();
+        repair.bindings().claim(bindingOf(1));
+        repair.saveBindings();
+    }
+
+    private void proposeChange(ConfChangeType type, Bytes context) {
+        CompletableFuture<MembershipResult> result = new CompletableFuture<>();
+        hosts.lead(2, 1).running().proposals().proposeAsLeader(new ConfChange.V2(
+                ConfChangeTransition.AUTO, List.of(new ConfChangeSingle(type, 1)), context), result);
+        cluster.result(result);
+        hosts.pause();
     }
 
     private void wipeFirstHost(boolean hasManyGroups) throws IOException {
@@ -315,10 +341,8 @@ class ReplacedMemberTest {
         assertThat(hosts.node(1, 1).details().problems()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void slowMemberIsPromotedUnderSteadyWrites(boolean hasOlderMember) throws IOException {
-        showEarlierRelease(3, hasOlderMember);
+    @Test
+    void slowMemberIsPromotedUnderSteadyWrites() throws IOException {
         cluster.stalls.forcesTake(1, Duration.ofMillis(50));
         voters.restartOn(1, new MemoryDisk());
 
@@ -369,13 +393,5 @@ class ReplacedMemberTest {
 
     private Binding bindingOf(long member) {
         return hosts.node(2, 1).running().reported().repair().bindings().of(member);
-    }
-
-    private void showEarlierRelease(long id, boolean isOlder) {
-        cluster.peers(id).changesNote = note -> isOlder
-                && PeerMessage.decode(note).orElseThrow() instanceof PeerMessage.Introduction
-                        ? ForwardedChangesTest.withoutSixthVersion(note)
-                        : note;
-        hosts.pause();
     }
 }

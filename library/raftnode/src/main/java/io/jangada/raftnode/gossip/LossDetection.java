@@ -24,7 +24,6 @@ import io.jangada.raftnode.repair.LossCheck;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.Losses;
 import io.jangada.raftnode.repair.MemberFile;
-import io.jangada.raftnode.repair.OlderRepair;
 import io.jangada.raftnode.repair.OwnReports;
 import io.jangada.raftnode.repair.PagedReports;
 import io.jangada.raftnode.repair.PromiseLedger;
@@ -87,7 +86,7 @@ public final class LossDetection {
         witnesses = new Witnesses(file, ledger, scope);
         check = new LossCheck(file, groups, ledger, witnesses, scope, clock);
         withoutData = new GroupsWithoutData(file, groups, ledger);
-        reports = new OwnReports(file, groups, ledger, witnesses);
+        reports = new OwnReports(file, groups, witnesses);
         pages = new PagedReports(peers, file, groups, reports, witnesses, ledger);
         run = file.saved().run();
     }
@@ -106,8 +105,7 @@ public final class LossDetection {
                 .isPastStart(ledger.lastReport(peer, group.id()).durable())
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
-        var rejoin = new Rejoin(group, effects, bindings,
-                new OlderRepair(group, effects, bindings, ledger));
+        var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown),
                 new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));

@@ -47,12 +47,8 @@ public final class FirstEntries {
         this.right = right;
     }
 
-    /**
-     * Takes the voters from the answer of {@code peer}, before that answer counts. Node loop.
-     *
-     * @param isOlder whether the peer runs 0.5.0 or earlier. It then names only voters that have changed, so its first list stays unchecked
-     */
-    void peerNames(long peer, @Nullable Electorate voters, boolean isOlder) {
+    /** Takes the voters from the answer of {@code peer}, before that answer counts. Node loop. */
+    void peerNames(long peer, @Nullable Electorate voters) {
         Electorate own = group.status().electorate();
         boolean wasAskedAgain = asks(peer);
         Map<Long, Electorate> others = new HashMap<>(otherLists);
@@ -63,10 +59,7 @@ public final class FirstEntries {
         otherLists = Map.copyOf(others);
         // Voters from before the beginning of the log are an earlier generation's.
         if (wasAskedAgain || (voters != null && voters.index() >= own.index())) {
-            verdicts.put(peer,
-                    own.equals(voters) || (voters == null && isOlder)
-                            ? Verdict.SAME
-                            : Verdict.OTHER);
+            verdicts.put(peer, own.equals(voters) ? Verdict.SAME : Verdict.OTHER);
         }
         if (wasAskedAgain) {
             inbox.post(new GroupEvent.ReportChanged());

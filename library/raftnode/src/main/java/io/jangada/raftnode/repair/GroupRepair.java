@@ -84,7 +84,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
             bindings.learn(group.memberId(), binding);
             if (votingRight.state() != VotingRight.State.LOST_DATA
                     && binding.logId() > bindings.ownLogId()
-                    && OlderRepair.hasMissedClearing(binding, peerLog, ownBinding())) {
+                    && OlderBindings.hasMissedClearing(binding, peerLog, ownBinding())) {
                 bindings.claim(binding);
                 saveBindings();
             }

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -167,7 +166,7 @@ public final class LossCheck {
             }
         });
         forEach(answer.promises(), (group, promise) -> group.firstEntries().peerNames(peer,
-                answer.electorates().get(group.id()), ledger.lacksBindings(peer)));
+                answer.electorates().get(group.id())));
         if (witnesses.counts(peer, answer)) {
             ReportAnswer proof = witnesses.isExcused(peer) ? withoutPromises(answer) : answer;
             forEach(answer.promises(), (group, promise) -> {
@@ -178,18 +177,14 @@ public final class LossCheck {
         }
         forEach(answer.bindings(), (group, binding) -> group.repair().peerBinds(binding,
                 ledger.lastReport(peer, group.id()).durable()));
-        answer.voterIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .filter(group -> group.votingRight().state() == State.LOST_DATA && !file.isFull())
-                .forEach(group -> OlderRepair.storeRole(file, group.id()));
     }
 
     /* Those promises belong to the excused run. */
     private static ReportAnswer withoutPromises(ReportAnswer answer) {
         Map<Long, EntryId> none = new HashMap<>(answer.promises());
         none.replaceAll((group, promise) -> EntryId.ZERO);
-        return new ReportAnswer(answer.known(), answer.isAlive(), none, answer.voterIn(),
-                answer.strangerIn(), answer.electorates(), answer.bindings(), answer.sender(),
-                answer.usedGroups());
+        return new ReportAnswer(answer.known(), answer.isAlive(), none, answer.strangerIn(),
+                answer.electorates(), answer.bindings(), answer.sender(), answer.usedGroups());
     }
 
     private <T> void forEach(Map<Long, T> byGroup, BiConsumer<ReportedGroup, T> action) {

@@ -3,6 +3,7 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
@@ -55,7 +56,7 @@ public final class MemberRecord {
     private final List<Long> nonces;
     /** The last run of each peer that this member has accepted. */
     final Map<Long, Run> peers;
-    /** The groups that have lost data, the oldest loss first, and for {@link OlderRepair} whether this member was a voter there. */
+    /** The groups that have lost data, the oldest loss first, each with its {@link Report.Loss#wasVoter}. */
     final Map<Long, Boolean> losses;
     /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;

@@ -21,16 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class OwnReports {
     private final MemberFile file;
     private final Groups<ReportedGroup> groups;
-    private final PromiseLedger ledger;
     private final Witnesses witnesses;
     /** By group, the term and the commit index on the disk. Written by the node loop, read by any thread. */
     private volatile Map<Long, EntryId> durable = Map.of();
 
-    public OwnReports(MemberFile file, Groups<ReportedGroup> groups, PromiseLedger ledger,
-            Witnesses witnesses) {
+    public OwnReports(MemberFile file, Groups<ReportedGroup> groups, Witnesses witnesses) {
         this.file = file;
         this.groups = groups;
-        this.ledger = ledger;
         this.witnesses = witnesses;
     }
 
@@ -65,7 +62,7 @@ public final class OwnReports {
                 asks.add(group.id());
             }
             long logId = group.votingRight().logId();
-            if (logId != 0 && !ledger.lacksBindings(peer)) {
+            if (logId != 0) {
                 logIds.put(group.id(), logId);
             }
         }

@@ -16,9 +16,8 @@ import io.jangada.raftnode.protocol.internal.Report;
  * </ul>
  *
  * @param last the peer's last report
- * @param lacksBindings whether the peer runs a release that cannot name its log
  */
-public record PeerLog(long peer, GroupReport last, Binding binding, boolean lacksBindings) {
+public record PeerLog(long peer, GroupReport last, Binding binding) {
 
     /** Whether the peer itself reports that it lacks no data, and its log counts. */
     public boolean isIntact(AppliedMembership members) {
@@ -47,6 +46,6 @@ public record PeerLog(long peer, GroupReport last, Binding binding, boolean lack
 
     /** Whether the group has bound the peer to a later log. */
     public boolean isReplaced() {
-        return last.logId() < binding.logId() && !lacksBindings;
+        return last.logId() < binding.logId();
     }
 }

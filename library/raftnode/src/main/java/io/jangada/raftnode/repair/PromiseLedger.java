@@ -10,7 +10,6 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PagesWanted;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
@@ -19,7 +18,6 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
-import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import io.jangada.wal.disk.Disk;
 import java.time.Duration;
 import java.util.Collections;
@@ -93,8 +91,7 @@ public final class PromiseLedger {
 
     /** The log of {@code peer} in {@code group}. Any thread. */
     public PeerLog log(long peer, ReportedGroup group) {
-        return new PeerLog(peer, lastReport(peer, group.id()), group.repair().bindings().of(peer),
-                lacksBindings(peer));
+        return new PeerLog(peer, lastReport(peer, group.id()), group.repair().bindings().of(peer));
     }
 
     /** The terms and indexes that peers have reported or promised in {@code group}, as far as this host remembers. Any thread. */
@@ -113,12 +110,6 @@ public final class PromiseLedger {
     Run namedBy(long peer) {
         PeerReports known = peers.get(peer);
         return known == null ? null : known.named();
-    }
-
-    /** Whether {@code peer} is known to run a release without bindings. Any thread. */
-    public boolean lacksBindings(long peer) {
-        Introduction last = table.introduction(peer);
-        return last != null && !last.knows(ProtocolVersion.V6);
     }
 
     StrayLogs strays() {
@@ -169,9 +160,8 @@ public final class PromiseLedger {
             reply.accept(new PagesWanted());
         }
         accept(peer, report, answer -> {
-            if (!answer.promises().isEmpty() || !answer.voterIn().isEmpty()
-                    || !answer.bindings().isEmpty() || !isAcceptable(peer, report)
-                    || answer.isAlive()) {
+            if (!answer.promises().isEmpty() || !answer.bindings().isEmpty()
+                    || !isAcceptable(peer, report) || answer.isAlive()) {
                 reply.accept(answer);
             }
         });
@@ -224,7 +214,7 @@ public final class PromiseLedger {
     }
 
     private ReportAnswer askAgain() {
-        return new ReportAnswer(Run.NONE, false, Map.of(), Set.of(), Set.of(), Map.of(), Map.of(),
+        return new ReportAnswer(Run.NONE, false, Map.of(), Set.of(), Map.of(), Map.of(),
                 file.saved().run(), GroupSet.ANY);
     }
 
@@ -314,8 +304,8 @@ public final class PromiseLedger {
         }
         Run known = recorded(peer);
         boolean isAlive = !known.equals(report.run()) && alive(peer).equals(Optional.of(known));
-        reply.accept(new ReportAnswer(known, isAlive, promises, voterIn(peer, report), strangerIn,
-                electorates, bindings, file.saved().run(), usedGroups));
+        reply.accept(new ReportAnswer(known, isAlive, promises, strangerIn, electorates, bindings,
+                file.saved().run(), usedGroups));
     }
 
     /* A peer on another directory is about to judge its logs (StrayLogs). A report may come later, or omit a group that has not started. */
@@ -336,29 +326,18 @@ public final class PromiseLedger {
         Map<Long, Binding> missed = new HashMap<>();
         for (long id : report.groups()) {
             ReportedGroup group = groups.get(id);
-            if (group == null || lacksBindings(peer)) {
+            if (group == null) {
                 continue;
             }
             Binding binding = group.repair().bindings().of(peer);
             Report.Loss loss = report.losses().get(id);
             if (loss == null
-                    ? new PeerLog(peer, report.about(id), binding, false).isReplaced()
+                    ? new PeerLog(peer, report.about(id), binding).isReplaced()
                     : loss.token() == binding.token()) {
                 missed.put(id, binding);
             }
         }
         return missed;
-    }
-
-    private Set<Long> voterIn(long peer, Report report) {
-        Set<Long> voterIn = new HashSet<>();
-        for (ReportedGroup group : withLoss(report)) {
-            Report.Loss loss = report.losses().get(group.id());
-            if (loss != null && group.repair().rejoin().older().mustTellRole(peer, loss)) {
-                voterIn.add(group.id());
-            }
-        }
-        return voterIn;
     }
 
     /**

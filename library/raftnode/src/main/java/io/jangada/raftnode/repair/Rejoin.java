@@ -19,7 +19,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -37,29 +36,21 @@ public final class Rejoin {
     private final Group group;
     private final Consumer<GroupEffect> effects;
     private final Bindings bindings;
-    private final OlderRepair older;
     private final StuckElection stuck;
-    /** By member, the rounds of those that wait for a change. */
+    /** By member, the rounds of those that wait for their promotion. */
     private final Map<Long, CatchUpRounds> rounds = new HashMap<>();
     private @Nullable CompletableFuture<MembershipResult> lastChange;
 
-    public Rejoin(Group group, Consumer<GroupEffect> effects, Bindings bindings,
-            OlderRepair older) {
+    public Rejoin(Group group, Consumer<GroupEffect> effects, Bindings bindings) {
         this.group = group;
         this.effects = effects;
         this.bindings = bindings;
-        this.older = older;
         stuck = new StuckElection(group);
-    }
-
-    OlderRepair older() {
-        return older;
     }
 
     /** Starts over after a change of leader, because the core has dropped the members' progress. */
     void leaderChanged() {
         rounds.clear();
-        older.leaderChanged();
         stuck.leaderChanged();
     }
 
@@ -73,25 +64,18 @@ public final class Rejoin {
         if (group.status().leader() == 0 && binding.token() != loss.token()) {
             stuck.receiveLoss(peer, isSelfIntact);
         }
-        if (!mayChange() || group.status().membership().lacks(peer)) {
-            return;
-        }
-        if (older.isNeeded()) {
-            if (older.receiveLoss(peer, loss)) {
-                maybeDemote(peer, 0, loss.wasVoter());
-            }
-        } else if (binding.token() != loss.token()) {
-            maybeDemote(peer, loss.token(), loss.wasVoter());
+        if (mayChange() && !group.status().membership().lacks(peer)
+                && binding.token() != loss.token()) {
+            maybeDemote(peer, loss);
         }
     }
 
-    /* The peer wasDemoted if a leader of an earlier release has begun its repair. */
-    private void maybeDemote(long peer, long token, boolean wasDemoted) {
+    private void maybeDemote(long peer, Loss loss) {
         ConfState conf = group.status().confState();
         boolean isVoter = conf.voters().contains(peer);
         if (!isVoter || canSpare(peer, conf, group.health()::counts)) {
-            propose(RepairEntries.demotion(peer, token,
-                    isVoter || wasDemoted || bindings.of(peer).owesVote()));
+            propose(RepairEntries.demotion(peer, loss.token(),
+                    isVoter || loss.wasVoter() || bindings.of(peer).owesVote()));
         }
     }
 
@@ -113,7 +97,7 @@ public final class Rejoin {
         }
     }
 
-    /** Proposes the change for which a member waits, if that member has caught up. */
+    /** Promotes a member that waits for that, and has caught up. */
     void tick(long nowTick) {
         if (isIdle() || !mayChange()) {
             return;
@@ -121,12 +105,9 @@ public final class Rejoin {
         var view = new MembershipView(group.memberId(), group.core().status(), group.health(),
                 false, nowTick);
         for (long member : group.members()) {
-            Optional<ConfChange> due = awaitsPromotion(member) && group.health().counts(member)
-                    ? Optional.of(RepairEntries.promotion(member))
-                    : older.endOfLoss(member);
-            if (due.isPresent() && roundsOf(member).advance(view)) {
-                older.proposed(member);
-                propose(due.get());
+            if (awaitsPromotion(member) && group.health().counts(member)
+                    && roundsOf(member).advance(view)) {
+                propose(RepairEntries.promotion(member));
                 return;
             }
         }
@@ -139,7 +120,7 @@ public final class Rejoin {
 
     /** A member that is away needs no ticks: it wakes the group when it returns. */
     boolean isIdle() {
-        return !group.leads() || (older.isIdle() && !hasLearnerToPromote());
+        return !group.leads() || !hasLearnerToPromote();
     }
 
     private boolean hasLearnerToPromote() {

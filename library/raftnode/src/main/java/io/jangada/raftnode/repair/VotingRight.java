@@ -266,7 +266,7 @@ public final class VotingRight {
                 events.accept(new GroupEvent.BindingsDue());
             }
         } else if (binding.logId() > bindings.ownLogId()) {
-            if (OlderRepair.hasPassed(binding, storedBinding, startIndex)) {
+            if (OlderBindings.hasPassed(binding, storedBinding, startIndex)) {
                 bindings.claim(binding);
                 events.accept(new GroupEvent.BindingsDue());
             } else {

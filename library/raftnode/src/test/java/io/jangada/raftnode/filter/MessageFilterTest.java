@@ -189,8 +189,7 @@ class MessageFilterTest {
         var log = new PeerLog(2, new GroupReport(LAST, words.contains("asking"), null, 0),
                 words.contains("replaced")
                         ? new Binding(new EntryId(5, 40), 40, 77, false)
-                        : Binding.NONE,
-                false);
+                        : Binding.NONE);
         return new Situation(terms, AppliedMembership.of(50, members), last, last.index(), log,
                 facts);
     }

@@ -17,26 +17,24 @@ class PeerLogTest {
     /** This member has applied the entries up to 50. A token of 0 means no loss, and a bound ID of 0 means that any log counts. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # the peer                         | asks  | token | logId | bound | by | voter | older | follows | intact
-            was never repaired                 | false | 0     | 0     | 0     | 0  | true  | false | true    | true
-            still asks                         | true  | 0     | 0     | 0     | 0  | true  | false | false   | false
-            still asks, as a learner           | true  | 0     | 0     | 0     | 0  | false | false | true    | false
-            has a loss                         | false | 77    | 0     | 0     | 0  | true  | false | false   | false
-            has a loss, as a learner           | false | 77    | 0     | 0     | 0  | false | false | true    | false
-            has the bound loss                 | false | 77    | 0     | 50    | 77 | false | false | true    | false
-            has another loss                   | false | 78    | 0     | 50    | 77 | false | false | false   | false
-            asks with a replaced log           | true  | 0     | 0     | 50    | 77 | false | false | false   | false
-            has its first log                  | false | 0     | 0     | 40    | 77 | true  | false | false   | false
-            has the log of an earlier repair   | false | 0     | 30    | 40    | 77 | true  | false | false   | false
-            has the bound log                  | false | 0     | 40    | 40    | 77 | true  | false | true    | true
-            has the log of an unapplied repair | false | 0     | 51    | 40    | 77 | true  | false | false   | false
-            was rolled back                    | false | 0     | 0     | 40    | 77 | true  | true  | true    | true
-            was promoted by an older repair    | false | 77    | 0     | 0     | 77 | true  | false | true    | false
-            has lost data again since then     | false | 78    | 0     | 0     | 77 | true  | false | false   | false
+            # the peer                         | asks  | token | logId | bound | by | voter | follows | intact
+            was never repaired                 | false | 0     | 0     | 0     | 0  | true  | true    | true
+            still asks                         | true  | 0     | 0     | 0     | 0  | true  | false   | false
+            still asks, as a learner           | true  | 0     | 0     | 0     | 0  | false | true    | false
+            has a loss                         | false | 77    | 0     | 0     | 0  | true  | false   | false
+            has a loss, as a learner           | false | 77    | 0     | 0     | 0  | false | true    | false
+            has the bound loss                 | false | 77    | 0     | 50    | 77 | false | true    | false
+            has another loss                   | false | 78    | 0     | 50    | 77 | false | false   | false
+            asks with a replaced log           | true  | 0     | 0     | 50    | 77 | false | false   | false
+            has its first log                  | false | 0     | 0     | 40    | 77 | true  | false   | false
+            has the log of an earlier repair   | false | 0     | 30    | 40    | 77 | true  | false   | false
+            has the bound log                  | false | 0     | 40    | 40    | 77 | true  | true    | true
+            has the log of an unapplied repair | false | 0     | 51    | 40    | 77 | true  | false   | false
+            was promoted by an older repair    | false | 77    | 0     | 0     | 77 | true  | true    | false
+            has lost data again since then     | false | 78    | 0     | 0     | 77 | true  | false   | false
             """)
     void onlyTheBoundLogOfACheckedPeerCounts(String name, boolean asks, long token, long logId,
-            long boundId, long boundToken, boolean isVoter, boolean isOlder, boolean follows,
-            boolean isIntact) {
+            long boundId, long boundToken, boolean isVoter, boolean follows, boolean isIntact) {
         var report = new GroupReport(EntryId.ZERO, asks,
                 token == 0 ? null : new Report.Loss(token, true), logId);
         var binding = new Binding(new EntryId(5, Math.max(boundId, 40)), boundId, boundToken,
@@ -44,7 +42,7 @@ class PeerLogTest {
         var members = AppliedMembership.of(50,
                 ConfState.ofVoters(isVoter ? List.of(1L, 2L, 3L) : List.of(1L, 3L)));
 
-        var log = new PeerLog(2, report, binding, isOlder);
+        var log = new PeerLog(2, report, binding);
 
         assertThat(log.follows(members)).as(name).isEqualTo(follows);
         assertThat(log.isIntact(members)).as(name).isEqualTo(isIntact);

@@ -56,12 +56,12 @@ class VotingRightTest {
     }
 
     private static ReportAnswer answer(EntryId promise) {
-        return new ReportAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(), Set.of(),
+        return new ReportAnswer(Run.NONE, false, Map.of(GROUP, promise), Set.of(),
                 Map.of(), Map.of(), Run.NONE, GroupSet.ANY);
     }
 
     private static ReportAnswer answer(Electorate voters) {
-        return new ReportAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(), Set.of(),
+        return new ReportAnswer(Run.NONE, false, Map.of(GROUP, EntryId.ZERO), Set.of(),
                 Map.of(GROUP, voters), Map.of(), Run.NONE, GroupSet.ANY);
     }
 

@@ -202,7 +202,6 @@ public sealed interface PeerMessage {
      * @param known the receiver's run that the sender has recorded; {@link Run#NONE} if there is none
      * @param isAlive whether {@code known} is another run than the report's, and the sender has heard from it in the last three seconds
      * @param promises for each group that the report asks about, the highest term and index that the receiver's earlier runs had
-     * @param voterIn the groups with a reported loss that the sender leads, and in which the receiver is a voter
      * @param strangerIn the groups that have begun without the receiver, as far as the sender knows
      * @param electorates by group, the voters, if they may have changed after the receiver's commit index, or its log has no entries
      * @param bindings by group, the receiver's binding, if its report shows that it lacks that; since version 6
@@ -211,7 +210,6 @@ public sealed interface PeerMessage {
      *     the loss of another directory; otherwise, and before version 7, they may be {@linkplain GroupSet#ANY any}
      */
     record ReportAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
-            Set<Long> voterIn,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,
             Map<Long, Binding> bindings, Run sender, GroupSet usedGroups) implements PeerMessage {
 
@@ -221,7 +219,6 @@ public sealed interface PeerMessage {
 
         public ReportAnswer {
             promises = Map.copyOf(promises);
-            voterIn = Set.copyOf(voterIn);
             strangerIn = Set.copyOf(strangerIn);
             electorates = Map.copyOf(electorates);
             bindings = Map.copyOf(bindings);
@@ -232,7 +229,7 @@ public sealed interface PeerMessage {
             known.write(out);
             out.flag(isAlive);
             out.map(promises, out::entryId);
-            out.set(voterIn, group -> out.int64(group).flag(true)); // No version uses the flag.
+            out.int32(0); // An empty map. Release 0.7.0 reads it, and fills it only for its older peers and for rollbacks.
             out.set(strangerIn, out::int64);
             out.map(electorates, one -> out.int64(one.index()).set(one.voters(), out::int64));
             if (!bindings.isEmpty() || !sender.equals(Run.NONE)) {
@@ -248,11 +245,11 @@ public sealed interface PeerMessage {
             Run known = Run.read(in);
             boolean isAlive = in.flag();
             var promises = in.map(GroupSet.COUNT_MAX, in::entryId);
-            var voterIn = in.map(GroupSet.COUNT_MAX, in::flag).keySet();
+            var _ = in.map(GroupSet.COUNT_MAX, in::flag);
             var strangerIn = in.set(GroupSet.COUNT_MAX, in::int64);
             var electorates = in.map(GroupSet.COUNT_MAX,
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
-            return new ReportAnswer(known, isAlive, promises, voterIn, strangerIn, electorates,
+            return new ReportAnswer(known, isAlive, promises, strangerIn, electorates,
                     in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of(),
                     in.hasMore() ? Run.read(in) : Run.NONE,
                     in.hasMore() ? GroupSet.read(in) : GroupSet.ANY);

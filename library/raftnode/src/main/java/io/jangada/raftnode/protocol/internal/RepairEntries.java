@@ -11,14 +11,15 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.util.List;
 
-/** The changes of membership that a repair logs, and their effect on a {@link Binding}. Earlier releases ignore an unknown context. */
+/** The changes of membership that a repair logs, and their effect on a {@link Binding}. */
 public final class RepairEntries {
     private static final Bytes DEMOTION = Bytes.utf8("jangada-bind:");
+    /** The releases up to 0.5.0 ended a loss with this entry, which binds no log. Stored logs may still have it. */
     private static final Bytes END_OF_LOSS = Bytes.utf8("jangada-rejoin:");
 
     private RepairEntries() {}
 
-    /** Makes {@code member} a learner, and binds it to the log that has the loss {@code token}. With the token 0, it binds no log. */
+    /** Makes {@code member} a learner, and binds it to the log that has the loss {@code token}. */
     public static ConfChange demotion(long member, long token, boolean owesVote) {
         return change(ConfChangeType.ADD_LEARNER_NODE, member,
                 new FieldWriter().bytes(DEMOTION).int64(token).flag(owesVote).toBytes());
@@ -26,11 +27,6 @@ public final class RepairEntries {
 
     public static ConfChange promotion(long member) {
         return change(ConfChangeType.ADD_NODE, member, Bytes.EMPTY);
-    }
-
-    /** Ends the loss {@code token} as the releases up to 0.5.0 do, and binds no log. */
-    public static ConfChange endOfLoss(ConfChangeType type, long member, long token) {
-        return change(type, member, new FieldWriter().bytes(END_OF_LOSS).int64(token).toBytes());
     }
 
     private static ConfChange change(ConfChangeType type, long member, Bytes context) {
@@ -42,7 +38,7 @@ public final class RepairEntries {
     public static Binding apply(Binding before, EntryId id, ConfChangeType type, Bytes context) {
         if (has(context, DEMOTION, Long.BYTES + 1)) {
             FieldReader in = new FieldReader(context.slice(DEMOTION.size(), context.size()));
-            long token = in.int64();
+            long token = in.int64(); // A stored demotion has 0 if a member ran 0.5.0 or earlier.
             return new Binding(id, token == 0 ? 0 : id.index(), token, in.int8() != 0);
         }
         if (has(context, END_OF_LOSS, Long.BYTES)) {

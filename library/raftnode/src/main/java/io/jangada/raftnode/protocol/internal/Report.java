@@ -31,7 +31,8 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
      * A loss of data in one group.
      *
      * @param token identifies the loss; the change of membership that carries this token ends the loss
-     * @param wasVoter only for a repair by the rules of earlier releases: whether a leader has told the member that it is a voter
+     * @param wasVoter whether an earlier release has stored that the member was a voter. Its demotion may not record that, so the leader
+     *     that finishes the repair needs it
      */
     public record Loss(long token, boolean wasVoter) {}
 

@@ -54,7 +54,7 @@ class PeerMessageTest {
     private static final List<HostPort> ADDRESSES = List.of(new HostPort("::1", 2380),
             new HostPort("peer.example", 1));
     private static final ReportAnswer RECOVERY_ANSWER = new ReportAnswer(new Run(3, 9), true,
-            Map.of(1L, new EntryId(7, 8)), Set.of(1L), Set.of(2L),
+            Map.of(1L, new EntryId(7, 8)), Set.of(2L),
             Map.of(1L, new Electorate(9, Set.of(1L, 4L))), Map.of(), Run.NONE, GroupSet.ANY);
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Set<Integer> RETIRED_AFTER_V1 = Set.of(3, 4, 5);
@@ -70,8 +70,7 @@ class PeerMessageTest {
             new PeerMessage.ChangeWanted(-5, 7, new ChangeRequest(ChangeRequest.Verb.UPDATE, 0, 4,
                     ADDRESSES, Duration.ZERO, Bytes.utf8("rack"))),
             new ReportPage(9, 2, true, BOUND, Set.of(-1L)),
-            new ReportAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(1L),
-                    Set.of(2L),
+            new ReportAnswer(new Run(3, 9), true, RECOVERY_ANSWER.promises(), Set.of(2L),
                     RECOVERY_ANSWER.electorates(),
                     Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)), new Run(4, -2),
                     GroupSet.of(Set.of(5L))),
@@ -163,7 +162,7 @@ class PeerMessageTest {
                 Skips.NONE, true, true, true, Stalls.NONE, true, 6));
         samples.put("reportPage", new ReportPage(9, 2, true, BOUND, Set.of(-1L)));
         samples.put("recoveryAnswer", new ReportAnswer(new Run(3, 9), true, Map.of(), Set.of(),
-                Set.of(), Map.of(), Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)),
+                Map.of(), Map.of(1L, new Binding(new EntryId(7, 8), 6, -3, true)),
                 new Run(4, -2), GroupSet.ANY));
         samples.put("historyWanted", new PeerMessage.HistoryWanted(-5, 7, 2, List.of(4L, 3L)));
         samples.put("declaredNew",
@@ -181,7 +180,7 @@ class PeerMessageTest {
     void senderOfAnAnswerFollowsTheBytesOfEarlierReleases() {
         ReportAnswer old = RECOVERY_ANSWER;
         assertEncoding(
-                new ReportAnswer(old.known(), old.isAlive(), old.promises(), old.voterIn(),
+                new ReportAnswer(old.known(), old.isAlive(), old.promises(), 
                         old.strangerIn(), old.electorates(), Map.of(), new Run(4, 2), GroupSet.ANY),
                 sample(V4, "recoveryAnswer")
                         .concat(hex("00000000" + "0000000000000004" + "0000000000000002")));
@@ -359,7 +358,7 @@ class PeerMessageTest {
         int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
         assertFits(new PageAnswer(new Run(1, 2), 9, true,
                 new ReportAnswer(Run.NONE, true, byGroup(all.size(), EntryId.ZERO),
-                        Set.copyOf(numbers(512)), all, // A member reports at most so many losses.
+                        all,
                         byGroup(ReportAnswer.ELECTORATES_BYTES_MAX / electorateBytes,
                                 new Electorate(1, Set.of(1L))),
                         Map.of(), new Run(4, -2), GroupSet.ANY)));

@@ -8,7 +8,7 @@ import io.jangada.raftnode.protocol.internal.Binding;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class OlderRepairTest {
+class OlderBindingsTest {
     /** The member's own last binding is from entry 150. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -22,7 +22,7 @@ class OlderRepairTest {
         Binding own = new Binding(new EntryId(2, 150), ownLogId, 7, false);
         Binding told = new Binding(new EntryId(2, toldLogId), toldLogId, 8, false);
 
-        assertThat(OlderRepair.hasMissedClearing(told, new EntryId(2, peerCommit), own))
+        assertThat(OlderBindings.hasMissedClearing(told, new EntryId(2, peerCommit), own))
                 .as(situation).isEqualTo(hasMissed);
     }
 }
