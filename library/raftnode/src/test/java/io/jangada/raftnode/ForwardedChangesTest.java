@@ -15,7 +15,6 @@ import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
-import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,16 +122,6 @@ class ForwardedChangesTest {
     }
 
     @Test
-    void leaderOfAnEarlierReleaseGetsNoCall() {
-        hosts.cluster.peers(1).changesNote = note -> is(note, PeerMessage.Introduction.class)
-                ? note.slice(0, withoutSixthVersion(note).size() - 1)
-                : note;
-        hosts.pause();
-
-        assertNotLeader(calls.remove(3));
-    }
-
-    @Test
     void forwardedCallGoesNoFurther() {
         var removal = new ChangeRequest(ChangeRequest.Verb.REMOVE, 3, 0, List.of(), Duration.ZERO);
 
@@ -142,10 +131,8 @@ class ForwardedChangesTest {
         assertThat(hosts.node(1, 1).status().confState().voters()).hasSize(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void laggingFollowerDoesNotDemoteAVoter(boolean isLeaderOlder) {
-        maybeShowFifthVersion(isLeaderOlder, 1);
+    @Test
+    void laggingFollowerDoesNotDemoteAVoter() {
         hosts.cluster.stalls.stallApplies(2, true);
         hosts.done(leader().addVoter(member(4), WHILE));
 
@@ -156,10 +143,8 @@ class ForwardedChangesTest {
         assertThat(hosts.node(1, 1).status().confState().voters()).contains(4L);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void laggingFollowerDoesNotRemoveAVoterAsALearner(boolean isLeaderOlder) {
-        maybeShowFifthVersion(isLeaderOlder, 1);
+    @Test
+    void laggingFollowerDoesNotRemoveAVoterAsALearner() {
         hosts.done(calls.addLearner(member(4)));
         hosts.cluster.stalls.stallApplies(2, true);
         hosts.done(leader().promote(4));
@@ -271,37 +256,14 @@ class ForwardedChangesTest {
                 .isEqualTo(new MembershipResult.Refused(DropReason.LEADER_CHANGED, 3));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void followerRemovesTheLearnerForWhichTheLeaderWaits(boolean isLeaderOlder) {
-        maybeShowFifthVersion(isLeaderOlder, 1);
+    @Test
+    void followerRemovesTheLearnerForWhichTheLeaderWaits() {
         CompletableFuture<ChangeResult> added = leader().addVoter(member(9), Duration.ofHours(1));
         hosts.pause();
 
         assertRefused(calls.remove(3), ChangeRefusal.CHANGE_IN_PROGRESS);
         assertVoters(calls.remove(9), 1L, 2L, 3L);
         assertRefused(added, ChangeRefusal.UNKNOWN_MEMBER);
-    }
-
-    @Test
-    void leaderOfTheFifthVersionGetsNoCallAboutALearner() {
-        maybeShowFifthVersion(true, 1);
-        hosts.cluster.peers(2).losesNote = note -> is(note, PeerMessage.ChangeWanted.class);
-
-        hosts.done(calls.addLearner(member(4)));
-        hosts.done(calls.update(member(4), Bytes.EMPTY));
-        assertVoters(calls.remove(4), 1L, 2L, 3L);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void leaderLeavesWithoutACallToASuccessorOfTheFifthVersion(boolean moves) {
-        maybeShowFifthVersion(true, 2, 3, 4);
-        hosts.cluster.peers(1).losesNote = note -> is(note, PeerMessage.ChangeWanted.class);
-
-        hosts.done(moves ? calls.move(1, member(4), WHILE) : calls.remove(1));
-
-        assertThat(hosts.node(2, 1).members()).doesNotContain(member(1));
     }
 
     @Test
@@ -352,25 +314,6 @@ class ForwardedChangesTest {
     private void resumeAppliesSoon(long id) {
         hosts.cluster.loops.runFor(MOMENT);
         hosts.cluster.stalls.stallApplies(id, false);
-    }
-
-    private void maybeShowFifthVersion(boolean isOlder, long... ids) {
-        for (long id : ids) {
-            hosts.cluster.peers(
-                    id).changesNote = note -> isOlder && is(note, PeerMessage.Introduction.class)
-                            ? withoutSixthVersion(note)
-                            : note;
-        }
-        hosts.pause();
-    }
-
-    static Bytes withoutSixthVersion(Bytes introduction) {
-        Bytes prefix = introduction;
-        while (!(PeerMessage.decode(prefix).orElse(null) instanceof PeerMessage.Introduction read)
-                || read.knows(ProtocolVersion.V6)) {
-            prefix = prefix.slice(0, prefix.size() - 1);
-        }
-        return prefix;
     }
 
     private ChangeResult.Refused assertRefused(CompletableFuture<ChangeResult> call,

@@ -99,8 +99,8 @@ public final class MembershipCalls implements GroupPart {
         return isFree;
     }
 
-    MembershipStep routed(ChangeRequest change, Predicate<MembershipView> mayStandIn) {
-        return new Routing(peers, mayStandIn, currentView(),
+    MembershipStep routed(ChangeRequest change, Predicate<MembershipView> waitsForLeader) {
+        return new Routing(peers, waitsForLeader, currentView(),
                 new Forwarding(change, group, inbox, questions), proposalTimeoutTicks());
     }
 
@@ -115,7 +115,7 @@ public final class MembershipCalls implements GroupPart {
     /** A step that passes {@code guard}, and proposes the change that {@code change} returns, if any. */
     MembershipStep propose(MembershipStep guard,
             Function<MembershipView, Optional<ConfChange>> change) {
-        MembershipStep entitled = view -> view.leads() || Routing.hasOlderLeader(peers, view)
+        MembershipStep entitled = view -> view.leads()
                 ? guard.advance(view)
                 : MembershipSteps.notLeader(view);
         return new MembershipSteps.Change(entitled, change, effects,

@@ -134,13 +134,6 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         return when(view -> !view.leads(), calls.routed(rest, view -> true));
     }
 
-    /* A leader that leaves has checked the quorum before its hand-over. It cannot do so again if it stands in for its successor. */
-    private static MembershipStep unlessHandedOver(long leaving, MembershipStep quorumKept) {
-        return view -> leaving == view.member() && !view.leads()
-                ? MembershipSteps.NEXT
-                : quorumKept.advance(view);
-    }
-
     private static MembershipStep known(long id) {
         return check(view -> unlessMember(view, id));
     }
@@ -226,8 +219,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 single(ConfChangeType.ADD_NODE, to.id())),
                 List.of(to));
         return calls.propose(
-                together(known(from), known(to.id()),
-                        unlessHandedOver(from, quorumAfterSwap(from, to))),
+                together(known(from), known(to.id()), quorumAfterSwap(from, to)),
                 view -> Optional.of(swap));
     }
 
@@ -251,7 +243,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     /** Demotes a voter, or removes a learner. */
     private MembershipStep stepOut(long id) {
         Predicate<MembershipView> votes = view -> view.config().incoming().contains(id);
-        MembershipStep quorumKept = unlessHandedOver(id, quorumWithout(id));
+        MembershipStep quorumKept = quorumWithout(id);
         MembershipStep change = calls.propose(
                 view -> votes.test(view) ? quorumKept.advance(view) : MembershipSteps.NEXT,
                 view -> Optional.of(simple(single(votes.test(view)

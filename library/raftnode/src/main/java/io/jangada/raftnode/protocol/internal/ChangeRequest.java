@@ -25,7 +25,7 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
     public enum Verb {
         ADD_VOTER, PROMOTE, REMOVE, REPLACE, MOVE, ADD_LEARNER, UPDATE;
 
-        /** Whether the call has an attachment. Such calls change no voter, and a leader takes them since version 6. */
+        /** Whether the call has an attachment. Such calls change no voter. */
         public boolean hasAttachment() {
             return this == ADD_LEARNER || this == UPDATE;
         }

@@ -127,11 +127,6 @@ public sealed interface PeerMessage {
             return protocolVersion < ProtocolVersion.OLDEST.number();
         }
 
-        /** Whether the sender handles {@code version}, which must be 6 or later. */
-        public boolean knows(ProtocolVersion version) {
-            return protocolVersion >= version.number();
-        }
-
         @Override
         public void write(FieldWriter out) {
             report.run().write(out);
