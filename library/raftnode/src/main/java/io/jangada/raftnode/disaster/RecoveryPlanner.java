@@ -15,7 +15,6 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
@@ -155,19 +154,14 @@ public final class RecoveryPlanner {
     private Survey survey(Map<Long, CompletableFuture<AskResult>> answers, Lineage known) {
         Map<Long, Survivors.Log> logs = new TreeMap<>();
         answers.forEach((peer, answer) -> {
-            if (answer.join() instanceof AskResult.Answered(Bytes body)
-                    && body.size() >= 2 * Long.BYTES) {
+            if (answer.join() instanceof AskResult.Answered(Bytes body) && !body.isEmpty()) {
                 FieldReader in = new FieldReader(body);
                 EntryId end = in.entryId();
                 // If both know that the peer has left, it cannot recover the group, and must not keep this member from that.
-                boolean hasLeft = in.hasMore() && in.flag() && !group.members().contains(peer);
+                boolean hasLeft = in.flag() && !group.members().contains(peer);
                 if (counts(end, hasLeft, known)) {
-                    GroupReport report = data.ledger().lastReport(peer, group.id()); // For a peer of 0.5.0 or earlier.
-                    logs.put(peer, in.hasMore()
-                            ? new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag())
-                            : new Survivors.Log(end,
-                                    Math.min(end.index(), report.durable().index()),
-                                    report.loss() != null));
+                    logs.put(peer,
+                            new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag()));
                 }
             }
         });

@@ -507,8 +507,8 @@ public sealed interface PeerMessage {
     /**
      * A surviving member planning a disaster recovery asks where each peer's log ends.
      *
-     * <p>The {@link Answer} has the ID of the last entry, or is empty if the receiver does not run the group. Since version 6, three fields
-     * follow: whether the receiver was removed while the sender was a member, its commit index, and whether it has lost data.
+     * <p>The {@link Answer} is empty if the receiver does not run the group. Otherwise it has the ID of the last entry, whether the
+     * receiver was removed while the sender was a member, its commit index, and whether it has lost data.
      */
     record LogEndWanted(long number, long group) implements PeerMessage {
         @Override
