@@ -98,7 +98,7 @@ class LeaderPrioritiesTest {
     }
 
     @Test
-    void peersThatIgnoreOffersLikeEarlierReleasesGetNoLeader() {
+    void peersThatIgnoreOffersGetNoLeader() {
         cluster.peers(1).losesNote = note -> PeerMessage.decode(note)
                 .orElseThrow() instanceof PeerMessage.LeaderOffer;
         fleet.priorities(1, Map.of(3L, 1));

@@ -8,7 +8,6 @@ import io.jangada.raft.DropReason;
 import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
-import io.jangada.raftnode.protocol.internal.PeerMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -210,29 +209,6 @@ class SleepTest {
 
         assertThat(cluster.node(4).status().applied())
                 .isEqualTo(cluster.node(1).status().applied());
-    }
-
-    @Test
-    void aMemberThatReturnsToAnEarlierReleaseGetsHeartbeatsAgain() throws IOException {
-        Cluster cluster = sleeping();
-        KnownPeers third = cluster.peers(3);
-        third.losesNote = note -> {
-            PeerMessage message = PeerMessage.decode(note).orElseThrow();
-            if (message instanceof PeerMessage.Introduction own && own.knowsManyGroups()) {
-                third.sendNote(1, note.slice(0, note.size() - 13)); // Without that flag and the later fields.
-                return true;
-            }
-            return message instanceof PeerMessage.HostHeartbeat;
-        };
-        cluster.loops.runFor(WHILE);
-        sent.clear();
-
-        cluster.loops.runFor(Duration.ofSeconds(1));
-
-        assertThat(sent)
-                .filteredOn(message -> message instanceof Message.Heartbeat && message.from() == 1
-                        && message.to() == 3)
-                .hasSize(10 * cluster.running(1).host().status().leaders()).isNotEmpty();
     }
 
     @Test

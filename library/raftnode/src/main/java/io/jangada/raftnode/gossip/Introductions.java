@@ -104,9 +104,9 @@ public final class Introductions {
         losses.groupStarted();
         updateFilters(group.id(), group);
         changed(group.id());
-        group.members().stream()
-                .filter(id -> id != peers.memberId() && !losses.getsPages(id))
-                .forEach(this::introduce);
+        if (!losses.sendsPages()) {
+            group.members().stream().filter(id -> id != peers.memberId()).forEach(this::introduce);
+        }
     }
 
     /** Looks at {@code group} again, at the next tick or earlier. A group calls this at each of its own ticks. Any thread. */
@@ -132,7 +132,9 @@ public final class Introductions {
             updateFilters(id, group);
             losses.update(id);
         }
-        losses.pages().send(losses::getsPages);
+        if (losses.sendsPages()) {
+            losses.pages().send();
+        }
     }
 
     private void updateFilters(long id, @Nullable ReportedGroup group) {
@@ -273,7 +275,7 @@ public final class Introductions {
     private void compare(long peer, ReportAnswer answer) {
         try {
             losses.receiveAnswer(peer, answer);
-            if (!losses.getsPages(peer)) {
+            if (!losses.sendsPages()) {
                 sendChangedReports(peer);
             }
         } catch (IOException secondProcess) {

@@ -116,11 +116,9 @@ public final class LossDetection {
         startCount.incrementAndGet();
     }
 
-    /** Whether {@code peer} gets pages. It does from the second start of a group on, unless it runs an earlier release. Any thread. */
-    boolean getsPages(long peer) {
-        Introduction last = peers.introduction(peer);
-        return startCount.get() > 1
-                && (last == null || last.knowsManyGroups());
+    /** Whether this host reports its groups in pages. It does from the second start of a group on. Any thread. */
+    boolean sendsPages() {
+        return startCount.get() > 1;
     }
 
     PagedReports pages() {
@@ -138,7 +136,7 @@ public final class LossDetection {
         check.tick();
         withoutData.tick();
         pages.tick();
-        if (startCount.get() <= 1 || !recipients.stream().allMatch(this::getsPages)) {
+        if (!sendsPages()) {
             reports.refresh();
         }
         tracked.keySet().retainAll(recipients);
@@ -153,7 +151,7 @@ public final class LossDetection {
 
     /** This member's current report for {@code peer}. Any thread. */
     Report report(long peer) {
-        return getsPages(peer) ? reports.pagedReport(peer) : reports.wholeReport(peer);
+        return sendsPages() ? reports.pagedReport(peer) : reports.wholeReport(peer);
     }
 
     /**
@@ -210,7 +208,7 @@ public final class LossDetection {
             answer.strangerIn().stream().sorted().map(groups::get).filter(Objects::nonNull)
                     .forEach(group -> group.begunWithout(peer));
         }
-        if (!getsPages(peer)) {
+        if (!sendsPages()) {
             reports.refresh();
         }
     }
@@ -223,7 +221,7 @@ public final class LossDetection {
         return !group.votingRight().votes()
                 && (message instanceof Message.AppendResponse
                         || message instanceof Message.HeartbeatResponse)
-                && getsPages(message.to()) && !group.votingRight().isWarned(message.to());
+                && sendsPages() && !group.votingRight().isWarned(message.to());
     }
 
     /** Tells {@code group}, which is {@linkplain VotingRight#isOnItsOwn on its own}, that {@code leader} leads others. Any thread. */

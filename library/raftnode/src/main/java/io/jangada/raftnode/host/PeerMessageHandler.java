@@ -121,15 +121,14 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
                 .thenAccept(known -> reply.accept(new PeerMessage.Answer(number, known)));
     }
 
-    /* All groups wake if the peer now runs another kind of release, or if the state of its disk has changed. */
+    /* All groups wake if the state of the peer's disk has changed. */
     private void introduced(long from, PeerMessage.Introduction now, Consumer<PeerMessage> reply) {
         PeerMessage.Introduction before = peers.introduction(from);
         // A peer that starts asks about its groups before it votes. So it hears of a recovery before it gets the answer.
         recoveries.tell(now.report().asks().named(), reply);
         recoveries.introduced(from, now.report().run(), reply);
         introductions.receive(from, now, reply);
-        if (now.knowsManyGroups() != (before == null || before.knowsManyGroups())
-                || !now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {
+        if (!now.fullDisks().equals(before == null ? GroupSet.NONE : before.fullDisks())) {
             nodeLoop.execute(() -> groups.handleInAll(new GroupEvent.PeerChanged()));
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves a host's leaders to better places, by transfers only (Raft thesis 3.10). The host offers some groups to a peer, the peer's
  * {@link IncomingOffers} accepts those that it can lead, and the host transfers them. It has one such {@link TransferBatch} at a time. A
- * peer that is closing, or runs an earlier release, does not answer, and so gets no leaders.
+ * peer that is closing does not answer, and so gets no leaders.
  *
  * <p>A host runs at most 32 outgoing and 64 incoming transfers. A peer has 2 s to reach the commit index, while the group still accepts
  * proposals. If the peer declines or the transfer fails, the group {@linkplain TransferBackoff backs off} from that peer. After a failure,

@@ -88,10 +88,6 @@ final class HeartbeatExchange {
         return isSilent() && !own.hasRunningGroups();
     }
 
-    boolean hasOwnGroups() {
-        return own.hasRunningGroups();
-    }
-
     private boolean isSilent() {
         return silentNanos > timeoutNanos;
     }

@@ -89,7 +89,7 @@ public final class Heartbeats {
     /** The part of a peer in {@code group}. Without heartbeats between the hosts, it always waits for those of the leader. */
     public Row row(long id, long group) {
         Peer peer = peers.find(id);
-        if (!isOn || (peer != null && peer.isOlder())) {
+        if (!isOn) {
             return Row.WAITS;
         }
         return peer == null || peer.heartbeats == null ? Row.ABSENT : peer.heartbeats.row(group);
@@ -158,14 +158,12 @@ public final class Heartbeats {
         if (exchange.intervalNanos() != intervalNanos) {
             return; // A timer with a shorter interval has taken over.
         }
-        if (exchange.isUnused() || (peer.isOlder() && !exchange.hasOwnGroups())) {
+        if (exchange.isUnused()) {
             peer.heartbeats = null;
             exchange.gone();
             return;
         }
-        if (!peer.isOlder()) {
-            exchange.tick();
-        }
+        exchange.tick();
         schedule(peer, exchange, intervalNanos);
     }
 }

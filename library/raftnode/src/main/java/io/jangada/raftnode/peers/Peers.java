@@ -71,12 +71,6 @@ public final class Peers {
         /** Belongs to the node loop. */
         @Nullable
         HeartbeatExchange heartbeats;
-
-        /** Whether the peer runs a release that sends no heartbeats by host. */
-        boolean isOlder() {
-            Heard heard = last;
-            return heard != null && !heard.introduction().knowsManyGroups();
-        }
     }
 
     private record Heard(Introduction introduction, long atNanos) {}

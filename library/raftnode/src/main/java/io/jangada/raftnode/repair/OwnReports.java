@@ -47,7 +47,7 @@ public final class OwnReports {
         }
     }
 
-    /** The report about all groups, for a peer that gets no pages. Any thread. */
+    /** The report about all groups, for a host that sends no pages. Any thread. */
     public Report wholeReport(long peer) {
         MemberRecord record = file.saved();
         Set<Long> asks = new TreeSet<>();

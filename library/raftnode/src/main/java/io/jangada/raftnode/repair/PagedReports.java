@@ -16,7 +16,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,13 +181,9 @@ public final class PagedReports {
         moved.clear();
     }
 
-    /** Sends the pages that are due to the peers that get pages. */
-    public void send(LongPredicate getsPages) {
-        senders.forEach((peer, sender) -> {
-            if (getsPages.test(peer)) {
-                sender.maybeSend();
-            }
-        });
+    /** Sends the pages that are due. */
+    public void send() {
+        senders.values().forEach(PageSender::maybeSend);
     }
 
     /** See {@link PageSender#receive}. */

@@ -201,7 +201,7 @@ public sealed interface GroupEvent {
     /** The process of {@code peer} has exited. */
     record PeerGone(long peer) implements FromPeers, Quiet {}
 
-    /** A peer now runs another kind of release, or the state of its disk has changed. */
+    /** The state of a peer's disk has changed. */
     record PeerChanged() implements FromPeers {}
 
     /** The host of {@code peer} reports another row, on which this group's sleep depends. */

@@ -48,7 +48,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         this(run, follows, known, asks, durable, losses, Map.of(), false, false);
     }
 
-    /** Whether the sender leaves all groups to its pages. To an earlier release, such a report says that the sender votes nowhere. */
+    /** Whether the sender leaves all groups to its pages. */
     public boolean isPaged() {
         return asks.equals(GroupSet.ANY);
     }
