@@ -119,19 +119,17 @@ class FalseRemovalTest {
         assertThat(hosts.removals).doesNotContain(List.of(3L, 1L));
     }
 
-    /** A host of an earlier release refuses every member whose removal it has applied. */
+    /** A refusal names no group, and the peer may not have applied the member's return yet. */
     @Test
-    void refusalsCountOnlyIfTheyLeaveNoQuorum() throws IOException {
+    void refusedConnectionsProveNoRemoval() throws IOException {
         Hosts hosts = threeVoters();
         hosts.cluster.loses = parcel -> parcel.message().isPresent();
 
+        hosts.host(1).network().removePeer(3);
         hosts.host(2).network().removePeer(3);
         hosts.pause();
-        assertThat(hosts.removals).isEmpty();
 
-        hosts.host(1).network().removePeer(3);
-        hosts.pause();
-        assertThat(hosts.removals).containsExactly(List.of(3L, 1L));
+        assertThat(hosts.removals).isEmpty();
     }
 
     @ParameterizedTest

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * current members, so a member that hears a leader ignores all notices, even earlier ones. So does a leader, unless it is the only voter.
  *
  * <p>The library accepts connections from a removed member, which may have been added again, and may be the only voter that can lead. The
- * server never adds a removed ID again, so it refuses the member, which then exits ({@link RemovalNotices}).
+ * server never adds a removed ID again, so it refuses the member, which then exits.
  *
  * <p>Belongs to the node loop.
  */

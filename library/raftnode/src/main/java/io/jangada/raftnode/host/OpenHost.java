@@ -21,7 +21,6 @@ import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.gossip.PeerRemovals;
 import io.jangada.raftnode.gossip.RecoveryNotices;
-import io.jangada.raftnode.gossip.RemovalNotices;
 import io.jangada.raftnode.gossip.ValidGenerations;
 import io.jangada.raftnode.leadership.LateProposals;
 import io.jangada.raftnode.leadership.LeaderBalancer;
@@ -280,9 +279,7 @@ public final class OpenHost {
 
     private PeerMessageHandler newMessageHandler() {
         return new PeerMessageHandler(settings.clusterId(), groups, nodeLoop, peers, heartbeats,
-                introductions, questions, balancer, unknownGroups, newGroups,
-                new RemovalNotices(peers, nodeLoop, groups.view(RunningNode::reported)),
-                recoveries);
+                introductions, questions, balancer, unknownGroups, newGroups, recoveries);
     }
 
     public LifeCycle lifeCycle() {

@@ -12,7 +12,6 @@ import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.creation.NewGroups;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.RecoveryNotices;
-import io.jangada.raftnode.gossip.RemovalNotices;
 import io.jangada.raftnode.leadership.LeaderBalancer;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.Peers;
@@ -38,7 +37,7 @@ import java.util.function.Consumer;
 record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLoop, Peers peers,
         Heartbeats heartbeats, Introductions introductions, Questions questions,
         LeaderBalancer balancer, UnknownGroups unknownGroups, NewGroups newGroups,
-        RemovalNotices removals, RecoveryNotices recoveries) implements NetworkListener {
+        RecoveryNotices recoveries) implements NetworkListener {
 
     @Override
     public boolean receive(long group, Message sent) {
@@ -55,7 +54,6 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
 
     @Override
     public void note(long from, Bytes note, Consumer<Bytes> reply) {
-        removals.heard(from);
         PeerMessage.decode(note).filter(
                 message -> message instanceof PeerMessage.Introduction || !peers.isTooOld(from))
                 .ifPresent(
@@ -159,10 +157,14 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
         });
     }
 
+    /**
+     * A refusal names no group, so it is proof only if removals are final. The peer need not be a known member: it may have joined after
+     * the removal.
+     */
     @Override
     public void removedBy(long peer) {
-        if (!peers.isTooOld(peer)) {
-            removals.refusedBy(peer);
+        if (peers.areRemovalsFinal() && !peers.isTooOld(peer)) {
+            groups.postToAll(new GroupEvent.RemovedBy(peer));
         }
     }
 
