@@ -46,10 +46,9 @@ public final class MessageFilter {
     }
 
     /**
-     * Decides about the offer of a snapshot. Earlier releases sometimes send one on behalf of the leader, so the sender in {@code now} need
-     * not be the one in {@code header}.
+     * Decides about the offer of a snapshot.
      *
-     * @param isWellAddressed whether the snapshot is for this member, and comes from its leader or from another member
+     * @param isWellAddressed whether the snapshot is for this member, and comes from the leader that {@code header} names
      */
     public static Verdict decideSnapshot(Message.InstallSnapshot header, boolean isWellAddressed,
             Situation now) {

@@ -58,8 +58,7 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
     public Optional<SnapshotSink> openSnapshot(long from, SnapshotOffer offer) throws IOException {
         Message.InstallSnapshot header = offer.header();
         own.fence().hear(header);
-        boolean isWellAddressed = header.to() == own.group().memberId()
-                && (header.from() == from || own.group().members().contains(from));
+        boolean isWellAddressed = header.to() == own.group().memberId() && header.from() == from;
         if (MessageFilter.decideSnapshot(header, isWellAddressed,
                 situations.of(from, own.group().status())) instanceof Verdict.Drop(Reason reason)) {
             drops.count(reason);

@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum Reason {
     /** The group has stopped, and takes no snapshot. */
     STOPPED,
-    /** The snapshot is for another member, or a host outside the group sends it on behalf of the leader. */
+    /** The snapshot is for another member, or another host sends it on behalf of the leader. */
     MISADDRESSED,
     /** The sender runs another group with the same number. */
     OTHER_GENERATION,
