@@ -89,7 +89,7 @@ class IntroductionsTest {
             Map<Long, EntryId> durable) {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,
-                GroupSet.NONE, 0, Skips.NONE, true, false, true, Stalls.NONE, true,
+                GroupSet.NONE, 0, Skips.NONE, true, false, Stalls.NONE,
                 ProtocolVersion.CURRENT.number()).encode();
     }
 

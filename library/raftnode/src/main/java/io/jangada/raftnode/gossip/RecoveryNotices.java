@@ -17,8 +17,7 @@ import java.util.function.Consumer;
  * Spreads the {@link ValidGenerations} to all connected hosts, whether or not they share a group with this one.
  *
  * <p>Each introduction of a peer gets notices in reply, until that run of the peer has confirmed them all. A new run gets them again: it may
- * have crashed before it stored them, or have another disk. An earlier release confirms nothing, and needs the repetition, because it stores
- * a notice only while the group runs.
+ * have crashed before it stored them, or have another disk.
  *
  * <p>Thread-safe: one lock, not held while it sends.
  */

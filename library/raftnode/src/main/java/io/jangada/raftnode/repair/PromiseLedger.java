@@ -224,10 +224,10 @@ public final class PromiseLedger {
 
     /**
      * Doubts {@code peer} until its next report, unless {@code run} is the accepted one. An answer returns on this member's connection, so
-     * it may overtake the first report of a peer that has restarted on another directory. Earlier releases name no run.
+     * it may overtake the first report of a peer that has restarted on another directory.
      */
     void answeredBy(long peer, Run run) {
-        if (!run.equals(Run.NONE) && !run.equals(accepted.get(peer))) {
+        if (!run.equals(accepted.get(peer))) {
             accepted.remove(peer);
         }
     }

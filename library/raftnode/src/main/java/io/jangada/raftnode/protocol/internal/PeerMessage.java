@@ -97,23 +97,17 @@ public sealed interface PeerMessage {
      * @param report the sender's run and logs, by which the peers detect a data loss or a removal
      * @param addresses where the sender listens; empty if it does not know that yet
      * @param programVersion see {@code RaftHostBuilder.version}
-     * @param fullDisks the groups for which the sender's disk is full. A leader sends it no entries while the others can commit;
-     *     since version 2
-     * @param wallMillis the sender's time of day, for {@code PeerClocks}; 0 before version 2
-     * @param skips the entries that the sender has skipped, for {@code PeerSkips}; since version 2
-     * @param keepsUp whether none of the sender's state machines lags, which makes it a preferred leader; false before version 3
-     * @param isLazy whether the sender is lazy in all its groups, so that leaders delay its commit notices; false before version 3
-     * @param knowsManyGroups whether the sender handles the messages of version 3; false before that version
-     * @param stalls the sender's parts that make no progress, and whether it is closing; since version 4, and with single groups since
-     *     version 5
-     * @param takesChanges whether the sender handles {@link ChangeWanted}; false before version 5. If a leader does not, its followers
-     *     refuse changes with {@code NOT_LEADER}
-     * @param protocolVersion the {@linkplain ProtocolVersion#number number} of the sender's version; 0 before version 6
+     * @param fullDisks the groups for which the sender's disk is full. A leader sends it no entries while the others can commit
+     * @param wallMillis the sender's time of day, for {@code PeerClocks}
+     * @param skips the entries that the sender has skipped, for {@code PeerSkips}
+     * @param keepsUp whether none of the sender's state machines lags, which makes it a preferred leader
+     * @param isLazy whether the sender is lazy in all its groups, so that leaders delay its commit notices
+     * @param stalls the sender's parts that make no progress, and whether it is closing
+     * @param protocolVersion the sender's {@link ProtocolVersion}; 0 for a release that names none
      */
     record Introduction(Report report, List<HostPort> addresses, int programVersion,
             GroupSet fullDisks, long wallMillis, Skips skips, boolean keepsUp, boolean isLazy,
-            boolean knowsManyGroups, Stalls stalls, boolean takesChanges,
-            int protocolVersion) implements PeerMessage {
+            Stalls stalls, int protocolVersion) implements PeerMessage {
 
         /** The addresses are encoded as a list of one member. The receiver ignores that member's ID. */
         private static final long UNUSED_ID = 1;
@@ -142,17 +136,10 @@ public sealed interface PeerMessage {
             skips.write(out);
             out.flag(keepsUp);
             out.flag(isLazy);
-            out.flag(knowsManyGroups);
-            boolean hasVersion = protocolVersion != 0 || report.hasTail();
-            if (takesChanges || hasVersion) {
-                stalls.writeAll(out);
-                out.flag(takesChanges);
-            } else if (stalls.any()) {
-                stalls.write(out);
-            }
-            if (hasVersion) {
-                report.writeTail(out.int32(protocolVersion));
-            }
+            out.flag(true); // Without this flag and the next, 0.7.0 would take the sender for an older release.
+            stalls.write(out);
+            out.flag(true);
+            report.writeTail(out.int32(protocolVersion));
         }
 
         private static Introduction read(FieldReader in) {
@@ -164,18 +151,32 @@ public sealed interface PeerMessage {
             List<HostPort> addresses = readAddresses(in);
             Run known = Run.read(in);
             int programVersion = in.int32();
-            GroupSet fullDisks = in.hasMore() ? GroupSet.read(in) : GroupSet.NONE;
-            long wallMillis = in.hasMore() ? in.int64() : 0;
-            Skips skips = in.hasMore() ? Skips.read(in) : Skips.NONE;
-            boolean keepsUp = in.hasMore() && in.flag();
-            boolean isLazy = in.hasMore() && in.flag();
-            boolean knowsManyGroups = in.hasMore() && in.flag();
-            Stalls stalls = in.hasMore() ? Stalls.read(in) : Stalls.NONE;
-            boolean takesChanges = in.hasMore() && in.flag();
-            int protocolVersion = in.hasMore() ? in.int32() : 0;
-            Report report = new Report(run, follows, known, asks, durable, losses).withTail(in);
-            return new Introduction(report, addresses, programVersion, fullDisks, wallMillis, skips,
-                    keepsUp, isLazy, knowsManyGroups, stalls, takesChanges, protocolVersion);
+            Report report = new Report(run, follows, known, asks, durable, losses);
+            try {
+                return readRest(in, report, addresses, programVersion);
+            } catch (MalformedFieldException malformed) {
+                if (in.hasMore()) {
+                    throw malformed;
+                }
+                // The releases up to 0.5.0 end between two fields, before the protocol version.
+                return new Introduction(report, addresses, programVersion, GroupSet.NONE, 0,
+                        Skips.NONE, false, false, Stalls.NONE, 0);
+            }
+        }
+
+        private static Introduction readRest(FieldReader in, Report report,
+                List<HostPort> addresses, int programVersion) {
+            GroupSet fullDisks = GroupSet.read(in);
+            long wallMillis = in.int64();
+            Skips skips = Skips.read(in);
+            boolean keepsUp = in.flag();
+            boolean isLazy = in.flag();
+            var _ = in.flag();
+            Stalls stalls = Stalls.read(in);
+            var _ = in.flag();
+            int protocolVersion = in.int32();
+            return new Introduction(report.withTail(in), addresses, programVersion, fullDisks,
+                    wallMillis, skips, keepsUp, isLazy, stalls, protocolVersion);
         }
 
         private static List<HostPort> readAddresses(FieldReader in) {
@@ -199,10 +200,10 @@ public sealed interface PeerMessage {
      * @param promises for each group that the report asks about, the highest term and index that the receiver's earlier runs had
      * @param strangerIn the groups that have begun without the receiver, as far as the sender knows
      * @param electorates by group, the voters, if they may have changed after the receiver's commit index, or its log has no entries
-     * @param bindings by group, the receiver's binding, if its report shows that it lacks that; since version 6
-     * @param sender the sender's current run; {@link Run#NONE} before version 6
+     * @param bindings by group, the receiver's binding, if its report shows that it lacks that
+     * @param sender the sender's current run
      * @param usedGroups the groups that the sender stores, or in which it remembers the receiver's promises. It lists them only if it proves
-     *     the loss of another directory; otherwise, and before version 7, they may be {@linkplain GroupSet#ANY any}
+     *     the loss of another directory; otherwise they may be {@linkplain GroupSet#ANY any}
      */
     record ReportAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,
@@ -227,12 +228,10 @@ public sealed interface PeerMessage {
             out.int32(0); // An empty map. Release 0.7.0 reads it, and fills it only for its older peers and for rollbacks.
             out.set(strangerIn, out::int64);
             out.map(electorates, one -> out.int64(one.index()).set(one.voters(), out::int64));
-            if (!bindings.isEmpty() || !sender.equals(Run.NONE)) {
-                out.map(bindings, one -> one.write(out));
-                sender.write(out);
-                if (!usedGroups.equals(GroupSet.ANY)) {
-                    usedGroups.write(out);
-                }
+            out.map(bindings, one -> one.write(out));
+            sender.write(out);
+            if (!usedGroups.equals(GroupSet.ANY)) {
+                usedGroups.write(out);
             }
         }
 
@@ -245,8 +244,7 @@ public sealed interface PeerMessage {
             var electorates = in.map(GroupSet.COUNT_MAX,
                     () -> new Electorate(in.int64(), in.set(VOTERS_MAX, in::int64)));
             return new ReportAnswer(known, isAlive, promises, strangerIn, electorates,
-                    in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)) : Map.of(),
-                    in.hasMore() ? Run.read(in) : Run.NONE,
+                    in.map(GroupSet.COUNT_MAX, () -> Binding.read(in)), Run.read(in),
                     in.hasMore() ? GroupSet.read(in) : GroupSet.ANY);
         }
     }
@@ -374,7 +372,7 @@ public sealed interface PeerMessage {
      *
      * <p>The sender repeats this while the receiver reports a log of that group.
      *
-     * @param index an index at which the receiver is no member; 0 before version 3
+     * @param index an index at which the receiver is no member; 0 if the sender knows none
      */
     record Removed(long group, long index) implements PeerMessage {
         @Override
@@ -568,7 +566,7 @@ public sealed interface PeerMessage {
      * or runs another generation of it.
      *
      * @param term a term of the highest recovered generation
-     * @param lineage all recoveries that the sender knows; before version 5, only the one that {@code term} tells
+     * @param lineage all recoveries that the sender knows
      */
     record Superseded(long group, long term, Lineage lineage) implements PeerMessage {
         @Override
@@ -577,10 +575,7 @@ public sealed interface PeerMessage {
         }
 
         private static Superseded read(FieldReader in) {
-            long group = in.int64();
-            long term = in.int64();
-            return new Superseded(group, term,
-                    in.hasMore() ? Lineage.read(in) : Lineage.ofTerm(term));
+            return new Superseded(in.int64(), in.int64(), Lineage.read(in));
         }
     }
 

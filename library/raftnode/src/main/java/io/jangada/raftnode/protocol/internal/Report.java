@@ -19,9 +19,9 @@ import java.util.TreeSet;
  * @param asks the groups about which the sender wants a {@link PeerMessage.ReportAnswer}
  * @param durable by group, the term and the commit index on the sender's disk
  * @param losses the groups in which the sender has lost data
- * @param logIds by group, the ID of the sender's log, unless that is 0; since version 6
- * @param isProvisional whether the sender has lost the run that it follows, and has not voted beside a peer since; since version 6
- * @param disowns whether the sender follows a run that it neither had nor has lost; since version 6
+ * @param logIds by group, the ID of the sender's log, unless that is 0
+ * @param isProvisional whether the sender has lost the run that it follows, and has not voted beside a peer since
+ * @param disowns whether the sender follows a run that it neither had nor has lost
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
         Map<Long, Loss> losses, Map<Long, Long> logIds, boolean isProvisional,
@@ -42,7 +42,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         logIds = Map.copyOf(logIds);
     }
 
-    /** A report without the fields of version 6. */
+    /** A report of a member that has no log IDs, and neither admits nor disowns a lost run. */
     public Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
             Map<Long, Loss> losses) {
         this(run, follows, known, asks, durable, losses, Map.of(), false, false);
@@ -110,14 +110,9 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         out.map(losses, loss -> out.int64(loss.token()).flag(loss.wasVoter()));
     }
 
-    /** Whether a field of version 6 differs from its default. */
-    boolean hasTail() {
-        return isProvisional || disowns || !logIds.isEmpty();
-    }
-
-    /** Writes the fields of version 6, which end a message. */
+    /** Writes the last three fields, which end a message, unless they all have their defaults. */
     void writeTail(FieldWriter out) {
-        if (hasTail()) {
+        if (isProvisional || disowns || !logIds.isEmpty()) {
             out.flag(isProvisional).flag(disowns).map(logIds, out::int64);
         }
     }

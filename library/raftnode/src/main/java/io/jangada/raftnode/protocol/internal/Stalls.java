@@ -9,7 +9,7 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
  *
  * @param disk whether the log's disk hangs
  * @param apply whether state machines block all apply threads, so that no group applies
- * @param groups otherwise, the groups that do not apply; since version 5, and left out if there are none
+ * @param groups otherwise, the groups that do not apply
  */
 public record Stalls(boolean disk, boolean apply, GroupSet groups) {
 
@@ -31,18 +31,10 @@ public record Stalls(boolean disk, boolean apply, GroupSet groups) {
     }
 
     void write(FieldWriter out) {
-        out.flag(disk).flag(apply);
-        if (!groups.equals(GroupSet.NONE)) {
-            groups.write(out);
-        }
-    }
-
-    /** Leaves nothing out, so that another field can follow. */
-    void writeAll(FieldWriter out) {
         groups.write(out.flag(disk).flag(apply));
     }
 
     static Stalls read(FieldReader in) {
-        return new Stalls(in.flag(), in.flag(), in.hasMore() ? GroupSet.read(in) : GroupSet.NONE);
+        return new Stalls(in.flag(), in.flag(), GroupSet.read(in));
     }
 }
