@@ -90,7 +90,7 @@ class IntroductionsTest {
         return new Introduction(
                 new Report(self, follows, Run.NONE, asks, durable, Map.of()), List.of(), 1,
                 GroupSet.NONE, 0, Skips.NONE, true, false, Stalls.NONE,
-                ProtocolVersion.CURRENT.number()).encode();
+                ProtocolVersion.CURRENT).encode();
     }
 
     /** The introduction of the run that sends the replies below. */

@@ -129,7 +129,7 @@ class OlderPeerTest {
 
     @Test
     void newerPeerWithUnknownFieldsVotes() throws IOException {
-        int version = ProtocolVersion.CURRENT.number() + 1;
+        int version = ProtocolVersion.CURRENT + 1;
         Bytes tail = new FieldWriter().int32(version).flag(false).flag(false).int32(0)
                 .bytes(Bytes.utf8("the fields of a later release")).toBytes();
         show(3, introduction -> withoutVersion(introduction).concat(tail));

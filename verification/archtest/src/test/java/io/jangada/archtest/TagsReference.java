@@ -30,12 +30,12 @@ final class TagsReference {
     }
 
     private static String table(MessageTable<?> table) {
-        return Markdown.table(List.of("tag", "message", "since", "fields"),
+        return Markdown.table(List.of("tag", "message", "fields"),
                 table.kinds().stream().map(TagsReference::row));
     }
 
     private static String table(MessageTable<?> table, Javadoc source) {
-        return Markdown.table(List.of("tag", "message", "since", "fields", "purpose"),
+        return Markdown.table(List.of("tag", "message", "fields", "purpose"),
                 table.kinds().stream().map(kind -> Stream.concat(row(kind).stream(),
                         source.paragraphs("record " + kind.type().getSimpleName() + "\\(").stream()
                                 .limit(1))
@@ -44,7 +44,7 @@ final class TagsReference {
 
     private static List<String> row(MessageTable.Kind<?> kind) {
         return List.of(String.valueOf(kind.tag()), Markdown.code(kind.type().getSimpleName()),
-                kind.since().name().substring(1), fields(kind.type()));
+                fields(kind.type()));
     }
 
     private static String fields(Class<?> message) {

@@ -4,7 +4,6 @@ package io.jangada.client.internal;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.raftnode.wire.internal.MessageTable.Kind;
-import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -29,18 +28,18 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
 
     private static final int WRITES_PER_FLUSH_MAX = 256;
     private static final MessageTable<ClientMessage> TABLE = new MessageTable<>(Set.of(), List.of(
-            new Kind<>(1, ProtocolVersion.V3, ClientMessage.Hello.class,
+            new Kind<>(1, ClientMessage.Hello.class,
                     in -> new ClientMessage.Hello(in.int32(), in.int32(), in.int64())),
-            new Kind<>(2, ProtocolVersion.V3, ClientMessage.Welcome.class,
+            new Kind<>(2, ClientMessage.Welcome.class,
                     in -> new ClientMessage.Welcome(in.int32(), in.int64(), in.int32())),
-            new Kind<>(3, ProtocolVersion.V3, ClientMessage.Rejection.class,
+            new Kind<>(3, ClientMessage.Rejection.class,
                     in -> new ClientMessage.Rejection(in.sizedBytes().toUtf8())),
-            new Kind<>(4, ProtocolVersion.V3, ClientMessage.Working.class,
+            new Kind<>(4, ClientMessage.Working.class,
                     in -> new ClientMessage.Working()),
-            new Kind<>(5, ProtocolVersion.V3, ClientMessage.Request.class,
+            new Kind<>(5, ClientMessage.Request.class,
                     in -> new ClientMessage.Request(in.int64(), in.int64(), in.int64(),
                             Operation.read(in))),
-            new Kind<>(6, ProtocolVersion.V3, ClientMessage.Reply.class,
+            new Kind<>(6, ClientMessage.Reply.class,
                     ClientMessage.Reply::read)));
 
     private Frames() {

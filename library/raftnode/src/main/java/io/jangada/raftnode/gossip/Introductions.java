@@ -207,7 +207,7 @@ public final class Introductions {
         peers.send(peer,
                 new Introduction(report, addresses, versions.own(), fullDisks, clocks.ownMillis(),
                         skips.ownFor(peer), lagging.isEmpty(), !groups.isEmpty() && eager.isEmpty(),
-                        peers.stalls(self), ProtocolVersion.CURRENT.number()));
+                        peers.stalls(self), ProtocolVersion.CURRENT));
     }
 
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */

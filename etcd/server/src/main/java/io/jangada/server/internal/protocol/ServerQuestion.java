@@ -1,9 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.protocol;
 
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.jangada.api.membership.Member;
 import io.jangada.raft.model.Bytes;
@@ -24,21 +21,21 @@ import java.util.Set;
  * answer it.
  */
 public sealed interface ServerQuestion {
-    /** The tag of each kind, and the first version that knows it. */
+    /** The tag of each kind. */
     final class Tags {
 
         public static final MessageTable<ServerQuestion> TABLE = new MessageTable<>(Set.of(),
                 List.of(
-                        new Kind<>(1, V2, RenewLease.class, in -> new RenewLease(in.int64())),
-                        new Kind<>(2, V2, LeaseTimeLeft.class, in -> new LeaseTimeLeft(in.int64())),
-                        new Kind<>(3, V2, RemoveMember.class, in -> new RemoveMember(in.int64())),
-                        new Kind<>(4, V2, PromoteMember.class, in -> new PromoteMember(in.int64())),
-                        new Kind<>(5, V2, AddMember.class, in -> new AddMember(readMember(in))),
-                        new Kind<>(6, V2, UpdateMember.class,
+                        new Kind<>(1, RenewLease.class, in -> new RenewLease(in.int64())),
+                        new Kind<>(2, LeaseTimeLeft.class, in -> new LeaseTimeLeft(in.int64())),
+                        new Kind<>(3, RemoveMember.class, in -> new RemoveMember(in.int64())),
+                        new Kind<>(4, PromoteMember.class, in -> new PromoteMember(in.int64())),
+                        new Kind<>(5, AddMember.class, in -> new AddMember(readMember(in))),
+                        new Kind<>(6, UpdateMember.class,
                                 in -> new UpdateMember(readMember(in))),
-                        new Kind<>(64, V2, TraceSteps.class, TraceSteps::read),
-                        new Kind<>(67, V2, Figures.class, in -> new Figures()),
-                        new Kind<>(69, V3, ElectionSteps.class, in -> new ElectionSteps())));
+                        new Kind<>(64, TraceSteps.class, TraceSteps::read),
+                        new Kind<>(67, Figures.class, in -> new Figures()),
+                        new Kind<>(69, ElectionSteps.class, in -> new ElectionSteps())));
 
         private Tags() {}
     }

@@ -1,13 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.protocol.internal;
 
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V1;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V2;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V3;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V4;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V5;
-import static io.jangada.raftnode.wire.internal.ProtocolVersion.V6;
-
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Bytes;
@@ -36,7 +29,7 @@ import java.util.Set;
  * {@link Question}.
  */
 public sealed interface PeerMessage {
-    /** The tag of each kind, and the first version that knows it. */
+    /** The tag of each kind. */
     final class Tags {
         /**
          * With 3 to 5, a leader of version 1 could let another member send its snapshots. With 18 and 19, a member of version 4 asks for a
@@ -45,31 +38,31 @@ public sealed interface PeerMessage {
         public static final Set<Integer> RETIRED = Set.of(3, 4, 5, 18, 19);
 
         public static final MessageTable<PeerMessage> TABLE = new MessageTable<>(RETIRED, List.of(
-                new Kind<>(1, V1, Introduction.class, Introduction::read),
-                new Kind<>(2, V1, ReportAnswer.class, ReportAnswer::read),
-                new Kind<>(6, V1, ProposalsRefused.class, ProposalsRefused::read),
-                new Kind<>(7, V1, Removed.class, Removed::read),
-                new Kind<>(8, V2, Question.class, Question::read),
-                new Kind<>(9, V2, Answer.class, Answer::read),
-                new Kind<>(10, V3, HostHeartbeat.class, HostHeartbeat::read),
-                new Kind<>(11, V3, ReportPage.class, ReportPage::read),
-                new Kind<>(12, V3, PageAnswer.class, PageAnswer::read),
-                new Kind<>(13, V3, PagesWanted.class, in -> new PagesWanted()),
-                new Kind<>(16, V3, LeaderOffer.class, LeaderOffer::read),
-                new Kind<>(17, V3, LeaderAnswer.class, LeaderAnswer::read),
-                new Kind<>(20, V4, ChecksumWanted.class,
+                new Kind<>(1, Introduction.class, Introduction::read),
+                new Kind<>(2, ReportAnswer.class, ReportAnswer::read),
+                new Kind<>(6, ProposalsRefused.class, ProposalsRefused::read),
+                new Kind<>(7, Removed.class, Removed::read),
+                new Kind<>(8, Question.class, Question::read),
+                new Kind<>(9, Answer.class, Answer::read),
+                new Kind<>(10, HostHeartbeat.class, HostHeartbeat::read),
+                new Kind<>(11, ReportPage.class, ReportPage::read),
+                new Kind<>(12, PageAnswer.class, PageAnswer::read),
+                new Kind<>(13, PagesWanted.class, in -> new PagesWanted()),
+                new Kind<>(16, LeaderOffer.class, LeaderOffer::read),
+                new Kind<>(17, LeaderAnswer.class, LeaderAnswer::read),
+                new Kind<>(20, ChecksumWanted.class,
                         in -> new ChecksumWanted(in.int64(), in.int64(), in.int64(), in.int32())),
-                new Kind<>(21, V4, LogEndWanted.class,
+                new Kind<>(21, LogEndWanted.class,
                         in -> new LogEndWanted(in.int64(), in.int64())),
-                new Kind<>(22, V4, Superseded.class, Superseded::read),
-                new Kind<>(23, V5, LineageKnown.class,
+                new Kind<>(22, Superseded.class, Superseded::read),
+                new Kind<>(23, LineageKnown.class,
                         in -> new LineageKnown(Run.read(in), in.int64(), Lineage.read(in))),
-                new Kind<>(24, V5, ChangeWanted.class,
+                new Kind<>(24, ChangeWanted.class,
                         in -> new ChangeWanted(in.int64(), in.int64(), ChangeRequest.read(in))),
-                new Kind<>(28, V6, HistoryWanted.class,
+                new Kind<>(28, HistoryWanted.class,
                         in -> new HistoryWanted(in.int64(), in.int64(), in.int32(),
                                 in.list(GroupHistory.HOSTS_MAX, in::int64))),
-                new Kind<>(29, V6, DeclaredNew.class,
+                new Kind<>(29, DeclaredNew.class,
                         in -> new DeclaredNew(in.int64(), in.int64(), in.entryId(),
                                 Run.read(in)))));
 
@@ -118,7 +111,7 @@ public sealed interface PeerMessage {
 
         /** Whether the sender runs a release that this member does not talk to. */
         public boolean isTooOld() {
-            return protocolVersion < ProtocolVersion.OLDEST.number();
+            return protocolVersion < ProtocolVersion.OLDEST;
         }
 
         @Override

@@ -26,11 +26,9 @@ public final class MessageTable<M> {
      * One row of the table.
      *
      * @param tag from 1 to 255; it never changes
-     * @param since the first version that knows this kind
      * @param reader reads the fields after the tag
      */
-    public record Kind<T>(int tag, ProtocolVersion since, Class<T> type,
-            Function<FieldReader, T> reader) {}
+    public record Kind<T>(int tag, Class<T> type, Function<FieldReader, T> reader) {}
 
     private final Map<Integer, Kind<? extends M>> byTag = new TreeMap<>();
     private final Map<Class<?>, Integer> tags = new HashMap<>();

@@ -17,7 +17,6 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.MessageTable;
 import io.jangada.raftnode.wire.internal.MessageTable.Kind;
-import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -228,9 +227,9 @@ class PeerMessageTest {
 
     @Test
     void aTableRefusesATagThatIsTakenRetiredOrOutOfRange() {
-        var first = new Kind<>(1, ProtocolVersion.V1, Long.class, FieldReader::int64);
+        var first = new Kind<>(1, Long.class, FieldReader::int64);
         for (int tag : new int[]{0, 1, 3, 256}) {
-            var second = new Kind<>(tag, ProtocolVersion.V1, Integer.class, FieldReader::int32);
+            var second = new Kind<>(tag, Integer.class, FieldReader::int32);
             assertThatThrownBy(() -> new MessageTable<Number>(Set.of(3), List.of(first, second)))
                     .hasMessageStartingWith("message type Integer has the tag " + tag);
         }
