@@ -16,7 +16,6 @@ final class Attempt {
     private final BiConsumer<Attempt, Outcome> listener;
     /** The ID of the request; 0 until the connection has taken it. */
     private long id;
-    private boolean isTimedByHost;
     private Placement placement = Placement.NONE;
 
     Attempt(Host host, Route route, Operation operation, BiConsumer<Attempt, Outcome> listener) {
@@ -47,19 +46,14 @@ final class Attempt {
         return id != 0;
     }
 
-    boolean needsLatestVersion() {
-        return operation.needsLatestVersion();
-    }
-
     /** Whether the host itself refuses this read if its query cannot begin in time. */
     boolean isTimedByHost() {
-        return isTimedByHost;
+        return isSent() && operation instanceof Operation.Read;
     }
 
-    /** Returns the request for a host of {@code version}. From now on, the host may have received it. */
-    ClientMessage.Request sendAs(long requestId, int version) {
+    /** Returns the request. From now on, the host may have received it. */
+    ClientMessage.Request sendAs(long requestId) {
         id = requestId;
-        isTimedByHost = operation instanceof Operation.Read && version > ClientMessage.VERSION_MIN;
         return new ClientMessage.Request(id, route.group(), route.stamp(), operation);
     }
 

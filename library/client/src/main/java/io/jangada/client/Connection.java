@@ -71,13 +71,9 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
                         + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
                         + "; send a smaller request, or raise that limit");
-            } else if (attempt.needsLatestVersion() && welcome.version() < ClientMessage.VERSION) {
-                attempt.fail(Failure.REFUSED,
-                        "the host runs an older release of Jangada, which supports neither administration nor"
-                                + " versioned commands; upgrade the host");
             } else {
                 sent.put(++requestCount, attempt);
-                Frames.send(channel, attempt.sendAs(requestCount, welcome.version()));
+                Frames.send(channel, attempt.sendAs(requestCount));
             }
         }
     }
@@ -85,9 +81,8 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         channel = context.channel();
-        Frames.send(channel,
-                new ClientMessage.Hello(ClientMessage.VERSION_MIN, ClientMessage.VERSION,
-                        clusterId));
+        // The range begins at 1, so that an older host names its version, and this client can say what to upgrade.
+        Frames.send(channel, new ClientMessage.Hello(1, ClientMessage.VERSION, clusterId));
     }
 
     @Override
@@ -115,12 +110,10 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
     }
 
     private void handleWelcome(ClientMessage.Welcome accepted) {
-        if (accepted.version() < ClientMessage.VERSION_MIN
-                || accepted.version() > ClientMessage.VERSION) {
-            end(Failure.REJECTED,
-                    "the host uses protocol version " + accepted.version()
-                            + ", but this client supports versions " + ClientMessage.VERSION_MIN
-                            + " to " + ClientMessage.VERSION + "; upgrade the older one");
+        if (accepted.version() != ClientMessage.VERSION) {
+            end(Failure.REJECTED, "the host uses protocol version " + accepted.version()
+                    + ", but this client needs version " + ClientMessage.VERSION
+                    + "; upgrade the host");
             return;
         }
         welcome = accepted;

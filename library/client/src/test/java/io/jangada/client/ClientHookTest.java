@@ -99,35 +99,41 @@ class ClientHookTest {
     }
 
     @Test
-    void clientsOfBothVersionsHearOfAFailedGroupUntilItIsDestroyed() throws IOException {
+    void clientsHearOfAFailedGroupUntilItIsDestroyed() throws IOException {
         TestHosts.Group group = hosts.begin(1, 1).get(0);
         group.node().propose(SessionStateMachine.plain(Bytes.utf8("throw"))).join();
         hosts.get(1).host().stop(1).join();
-        RawClient old = hosts.closing(new RawClient(hosts.get(1).service().address()));
+        RawClient raw = hosts.closing(new RawClient(hosts.get(1).service().address())).greet();
         var open = new ClientMessage.Request(1, 1, 0, new Operation.Open());
 
-        assertThat(old.send(new ClientMessage.Hello(1, 1, TestHosts.CLUSTER)).next())
-                .contains(new ClientMessage.Welcome(1, 1, 1 << 20));
-        assertThat(old.send(open).reply().outcome()).asString().contains("REFUSED",
+        assertThat(raw.send(open).reply().outcome()).asString().contains("GROUP_FAILED",
                 "group 1 has failed");
         assertRefused(hosts.client().call(1, ADD, Duration.ofSeconds(3)), Refusal.UNAVAILABLE,
                 "group 1 has failed");
 
         hosts.get(1).host().destroy(1);
-        assertThat(old.send(open).reply().outcome()).asString().contains("NOT_HERE");
+        assertThat(raw.send(open).reply().outcome()).asString().contains("NOT_HERE");
     }
 
     @Test
-    void hostOfTheLastReleaseGetsNoCommandWithAVersion() throws IOException {
+    void hostOfTheFirstVersionIsRefused() throws IOException {
         ServerSocket port = hosts.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        RaftClient client = hosts.client(
-                new HostPort(port.getInetAddress().getHostAddress(), port.getLocalPort()),
-                it -> it.attemptTimeout(TestHosts.LONG));
-        var newer = client.call(1, Bytes.utf8("newer"), 2);
-        CompletableFuture<?> unusedEnd = client.call(1, ADD);
+        var call = callAt(port);
         RawClient host = hosts.closing(new RawClient(port.accept()));
         assertThat(host.next()).contains(new ClientMessage.Hello(1, 2, TestHosts.CLUSTER));
-        var open = (ClientMessage.Request) host.send(new ClientMessage.Welcome(1, 1, 1_000)).next()
+
+        assertThat(host.send(new ClientMessage.Welcome(1, 1, 1_000)).next()).isEmpty();
+
+        assertRefused(call, Refusal.REJECTED, "needs version 2; upgrade the host");
+    }
+
+    @Test
+    void callsBeginAtARandomNumber() throws IOException {
+        ServerSocket port = hosts.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        var _ = callAt(port);
+        RawClient host = hosts.closing(new RawClient(port.accept()));
+        assertThat(host.next()).contains(new ClientMessage.Hello(1, 2, TestHosts.CLUSTER));
+        var open = (ClientMessage.Request) host.send(new ClientMessage.Welcome(2, 1, 1_000)).next()
                 .orElseThrow();
 
         var first = (ClientMessage.Request) host
@@ -137,7 +143,11 @@ class ClientHookTest {
         assertThat(first.operation().body()).isEqualTo(ADD);
         assertThat(((Operation.Call) first.operation()).number()).as("a random number")
                 .isGreaterThan(1L << 60);
-        client.close();
-        assertRefused(newer, Refusal.CLOSED, "closed");
+    }
+
+    private CompletableFuture<CallResult> callAt(ServerSocket port) throws IOException {
+        return hosts.client(
+                new HostPort(port.getInetAddress().getHostAddress(), port.getLocalPort()),
+                it -> it.attemptTimeout(TestHosts.LONG)).call(1, ADD);
     }
 }

@@ -44,7 +44,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each version, compared with those of its release: 0.3.0 for version 1, and the later ones for version 2. */
+/** The bytes of each message, compared with those of the release that has added it. */
 class ReleasedProtocolTest {
     private static final Bytes BODY = Bytes.utf8("body");
     private static final List<HostAddress> HOSTS = List.of(

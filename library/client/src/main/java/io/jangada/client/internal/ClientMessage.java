@@ -9,13 +9,10 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
  * A message between a client and a host. A client has one TCP connection to each host, for all groups, and sends each message in one of
  * the {@link Frames}. It begins with a {@link Hello}, and the host picks a version or rejects the client.
  *
- * <p>A host of version 1 gets no command that needs a version of the program. It also knows no deadline for a query, so the client sends a
- * slow query to a second host, and the query may run twice. A later version may add fields at the end of each kind. Immutable.
+ * <p>A later version may add fields at the end of each kind. Immutable.
  */
 public sealed interface ClientMessage {
-    /** The version of release 0.3.0. */
-    int VERSION_MIN = 1;
-    /** The version of release 0.4.0. It adds the versions of commands, the patience of reads, administration, and two failures. */
+    /** The only version that clients and hosts speak. Release 0.3.0 speaks version 1. */
     int VERSION = 2;
 
     /** Writes the fields that follow the tag. */
@@ -84,7 +81,7 @@ public sealed interface ClientMessage {
         public void write(FieldWriter out) {
             placement.write(out.int64(id));
             outcome.write(out);
-            if (!placement.retired().isEmpty()) { // Release 0.4.0 neither sends nor reads this field.
+            if (!placement.retired().isEmpty()) {
                 out.set(placement.retired(), out::int64);
             }
         }

@@ -22,9 +22,9 @@ public enum Failure {
     UNREACHABLE(7),
     /** The client has not sent the request, because one end has rejected the other in the handshake. */
     REJECTED(8),
-    /** A failure has stopped the group on the host; since version 2. */
+    /** A failure has stopped the group on the host. */
     GROUP_FAILED(9),
-    /** The caller may not administer the host; since version 2. */
+    /** The caller may not administer the host. */
     DENIED(10);
 
     private final int code;

@@ -17,11 +17,6 @@ public sealed interface Operation {
     /** Writes a byte for the kind, and the fields. */
     void write(FieldWriter out);
 
-    /** Whether a host of {@link ClientMessage#VERSION_MIN} would mishandle this operation. */
-    default boolean needsLatestVersion() {
-        return this instanceof Admin || (this instanceof Call call && call.version() > 1);
-    }
-
     /** Reads the bytes of {@link #write}. */
     static Operation read(FieldReader in) {
         int kind = in.int8();

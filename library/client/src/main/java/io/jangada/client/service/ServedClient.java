@@ -42,7 +42,6 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private final ByteBudget answers;
     private final FairLimit calls;
     private State state = State.NEW;
-    private int version;
     private @Nullable Caller caller;
     private int openCount;
     private boolean isSignalScheduled;
@@ -83,19 +82,19 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         if (settings.requiresTls() && channel.pipeline().get(SslHandler.class) == null) {
             reject("the host requires TLS, but the client does not use it; configure TLS on the client");
         } else if (hello.versionMin() > ClientMessage.VERSION
-                || hello.versionMax() < ClientMessage.VERSION_MIN) {
-            reject("the host supports protocol versions " + ClientMessage.VERSION_MIN + " to "
-                    + ClientMessage.VERSION + ", but the client supports " + hello.versionMin()
-                    + " to " + hello.versionMax() + "; upgrade the older one");
+                || hello.versionMax() < ClientMessage.VERSION) {
+            reject("the host uses protocol version " + ClientMessage.VERSION
+                    + ", but the client supports " + hello.versionMin() + " to "
+                    + hello.versionMax() + "; upgrade the "
+                    + (hello.versionMax() < ClientMessage.VERSION ? "client" : "host"));
         } else if (hello.clusterId() != settings.clusterId()) {
             reject("the host belongs to cluster " + Long.toHexString(settings.clusterId())
                     + ", not " + Long.toHexString(hello.clusterId())
                     + "; check the client's cluster ID and addresses");
         } else {
             state = State.ACCEPTED;
-            version = Math.min(hello.versionMax(), ClientMessage.VERSION);
             caller = Caller.of(channel);
-            Frames.send(channel, new ClientMessage.Welcome(version,
+            Frames.send(channel, new ClientMessage.Welcome(ClientMessage.VERSION,
                     settings.memberId(), settings.messageBytesMax()));
         }
     }
@@ -166,15 +165,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         }
         Frames.send(channel,
                 new ClientMessage.Reply(request.id(), parts.groups().placement(request, outcome),
-                        forClient(outcome)))
+                        outcome))
                 .addListener(ignored -> answers.release(request.group(), bytes));
-    }
-
-    private Outcome forClient(Outcome outcome) {
-        return version == ClientMessage.VERSION_MIN && outcome instanceof Outcome.Failed failed
-                && failed.failure() == Failure.GROUP_FAILED
-                        ? new Outcome.Failed(Failure.REFUSED, failed.explanation())
-                        : outcome;
     }
 
     /** Netty calls this for a part of a frame too, so a client on a slow link hears from the host while it sends. */
