@@ -38,7 +38,6 @@ import java.util.Set;
  *     read; the same on all members. With LEASE, members that have heard their leader do not vote
  *     for an election timeout. They measure it by their own clocks, whose rates may differ by a
  *     fifth
- * @param snapshotSender has no effect: the leader sends the snapshots
  * @param limits the limits of the group
  * @param skippedEntries the entries that the state machine does not get, because it cannot apply
  *     them; the same on all members, at most {@link #SKIPPED_ENTRIES_MAX}
@@ -46,21 +45,10 @@ import java.util.Set;
 public record GroupConfig(long group, GroupStart start, List<Member> members, Duration tick,
         int electionTimeoutTicks, int heartbeatTicks, long snapshotCount, long catchUpEntries,
         Duration proposalTimeout, boolean preVote, boolean earlyElection,
-        ReadOnlyMode readOnly, SnapshotSender snapshotSender, GroupLimits limits,
-        Set<EntryId> skippedEntries) {
+        ReadOnlyMode readOnly, GroupLimits limits, Set<EntryId> skippedEntries) {
 
     /** The most entries that a group can skip. */
     public static final int SKIPPED_ENTRIES_MAX = 16;
-
-    /** A configuration that skips no entries. */
-    public GroupConfig(long group, GroupStart start, List<Member> members, Duration tick,
-            int electionTimeoutTicks, int heartbeatTicks, long snapshotCount, long catchUpEntries,
-            Duration proposalTimeout, boolean preVote, boolean earlyElection,
-            ReadOnlyMode readOnly, SnapshotSender snapshotSender, GroupLimits limits) {
-        this(group, start, members, tick, electionTimeoutTicks, heartbeatTicks, snapshotCount,
-                catchUpEntries, proposalTimeout, preVote, earlyElection, readOnly, snapshotSender,
-                limits, Set.of());
-    }
 
     public GroupConfig {
         members = List.copyOf(requireNonNull(members, "members"));
@@ -136,7 +124,6 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
         private boolean preVote = true;
         private boolean earlyElection = true;
         private ReadOnlyMode readOnly = ReadOnlyMode.SAFE;
-        private SnapshotSender snapshotSender = SnapshotSender.LEADER;
         private GroupLimits limits = GroupLimits.DEFAULT;
         private Set<EntryId> skippedEntries = Set.of();
 
@@ -200,17 +187,6 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
             return this;
         }
 
-        /**
-         * Has no effect: the leader sends the snapshots.
-         *
-         * @deprecated leave it out
-         */
-        @Deprecated
-        public Builder snapshotSender(SnapshotSender value) {
-            snapshotSender = value;
-            return this;
-        }
-
         /** Default: {@link GroupLimits#DEFAULT}. */
         public Builder limits(GroupLimits value) {
             limits = requireNonNull(value, "limits");
@@ -236,7 +212,7 @@ public record GroupConfig(long group, GroupStart start, List<Member> members, Du
         public GroupConfig build() {
             return new GroupConfig(group, start, members, tick, electionTimeoutTicks,
                     heartbeatTicks, snapshotCount, catchUpEntries, proposalTimeout, preVote,
-                    earlyElection, readOnly, snapshotSender, limits, skippedEntries);
+                    earlyElection, readOnly, limits, skippedEntries);
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.jangada.simulation;
 
 import io.jangada.raftnode.GroupLimits;
-import io.jangada.raftnode.SnapshotSender;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.seed.Seeds;
 import java.time.Duration;
@@ -48,33 +47,7 @@ public record Scenario(long seed, Map<Size, Integer> sizes, Options options, Set
      */
     public record Options(int electionTicks, long snapshotCount, long catchUpEntries,
             boolean preVote, boolean leaseReads, long segmentBytes, int appendBytesMax,
-            Duration pause, int keys) {
-
-        /**
-         * Creates options, and ignores {@code snapshotSender}.
-         *
-         * @deprecated the leader sends all snapshots
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public Options(int electionTicks, long snapshotCount, long catchUpEntries, boolean preVote,
-                boolean leaseReads, long segmentBytes, int appendBytesMax,
-                SnapshotSender snapshotSender, Duration pause, int keys) {
-            this(electionTicks, snapshotCount, catchUpEntries, preVote, leaseReads, segmentBytes,
-                    appendBytesMax, pause, keys);
-        }
-
-        /**
-         * Always the leader.
-         *
-         * @deprecated the leader sends all snapshots
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester")
-        public SnapshotSender snapshotSender() {
-            return SnapshotSender.LEADER;
-        }
-    }
+            Duration pause, int keys) {}
 
     /**
      * Copies sizes and faults, in the order of their declaration.
