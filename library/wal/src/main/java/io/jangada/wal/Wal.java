@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * writes the whole batch again.
  */
 public final class Wal implements Closeable {
-    private static final int SEGMENTS_PER_GROUP = 4;
     /** The size of a reset with its mark and hard state, for up to some thousand members. */
     private static final int RESET_BYTES = 64 << 10;
 
@@ -301,19 +299,6 @@ public final class Wal implements Closeable {
         force();
         purge();
         return promised;
-    }
-
-    /**
-     * The groups that prevent the deletion of the oldest segment. Empty while there are at most
-     * {@value #SEGMENTS_PER_GROUP} segments for each group.
-     *
-     * @deprecated the log now rewrites the entries of such groups; to limit its size, use {@link #limit}
-     */
-    @Deprecated
-    public Set<Long> holders() {
-        return content.closedSegments().size() <= SEGMENTS_PER_GROUP * groups().size()
-                ? Set.of()
-                : oldestHolders().keySet();
     }
 
     /** The groups that prevent the deletion of the oldest closed segment, each with the index that its mark must reach. */

@@ -117,7 +117,7 @@ final class SegmentPreparerTest {
                 .containsExactly(SegmentPreparer.TEMPORARY, SegmentPreparer.SPARE);
     }
 
-    private SegmentPreparer preparer(Executor background) {
+    private SegmentPreparer preparer(Executor background) throws IOException {
         disk = MemoryDisk.withWindowsRules();
         disk.createDirectories(DIRECTORY);
         return new SegmentPreparer(disk, DIRECTORY, BYTES, background);

@@ -37,7 +37,7 @@ class ValidGenerationsTest {
         throw new IllegalStateException(thrown);
     });
 
-    ValidGenerationsTest() {
+    ValidGenerationsTest() throws IOException {
         disk.createDirectories(DIRECTORY);
     }
 

@@ -123,14 +123,12 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public boolean exists(Path path) {
+    public boolean exists(Path path) throws IOException {
         try {
             Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return true;
         } catch (NoSuchFileException none) {
             return false;
-        } catch (IOException e) {
-            throw Undeclared.thrown(e);
         }
     }
 

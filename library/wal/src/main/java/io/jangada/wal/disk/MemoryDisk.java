@@ -213,12 +213,8 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void createDirectories(Path directory) {
-        try {
-            calls.change(DiskCall.CREATE_DIRECTORIES, directory, () -> {});
-        } catch (IOException e) {
-            throw Undeclared.thrown(e);
-        }
+    public void createDirectories(Path directory) throws IOException {
+        calls.change(DiskCall.CREATE_DIRECTORIES, directory, () -> {});
     }
 
     @Override
