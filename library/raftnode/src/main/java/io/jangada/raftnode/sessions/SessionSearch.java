@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * new method. So the host calls a method that it does forward, and the sessions report to the search of the calling thread. Thread-safe.
  */
 public final class SessionSearch {
-    private static final ThreadLocal<@Nullable SessionSearch> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<SessionSearch> CURRENT = ScopedValue.newInstance();
 
     private @Nullable SessionSetup found;
 
@@ -44,9 +44,8 @@ public final class SessionSearch {
 
     /** Tells the search of this thread, if there is one, that its call has reached {@code sessions}. */
     public static void reached(SessionSetup sessions) {
-        SessionSearch search = CURRENT.get();
-        if (search != null && search.found == null) {
-            search.found = sessions;
+        if (CURRENT.isBound() && CURRENT.get().found == null) {
+            CURRENT.get().found = sessions;
         }
     }
 
@@ -58,14 +57,10 @@ public final class SessionSearch {
     }
 
     private static <E extends Exception> Optional<SessionSetup> during(Call<E> call) throws E {
-        SessionSearch outer = CURRENT.get(); // A state machine may start another group.
         SessionSearch search = new SessionSearch();
-        CURRENT.set(search);
-        try {
+        return ScopedValue.where(CURRENT, search).call(() -> {
             call.make();
             return Optional.ofNullable(search.found);
-        } finally {
-            CURRENT.set(outer);
-        }
+        });
     }
 }

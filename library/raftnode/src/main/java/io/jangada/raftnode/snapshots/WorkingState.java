@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkingState<R> {
     /** Finds a state behind wrappers, in the way of {@code SessionSearch}. */
-    private static final ThreadLocal<@Nullable List<WorkingState<?>>> FOUND = new ThreadLocal<>();
+    private static final ScopedValue<List<WorkingState<?>>> FOUND = ScopedValue.newInstance();
 
     private final DirectoryState<R> state;
     private final SavedSessions sessions = new SavedSessions();
@@ -46,21 +46,16 @@ public final class WorkingState<R> {
 
     /** The state that {@link StateMachine#isPersistent} of {@code machine} reaches. */
     public static Optional<WorkingState<?>> in(StateMachine<?> machine) {
-        List<WorkingState<?>> outer = FOUND.get();
         List<WorkingState<?>> found = new ArrayList<>();
-        FOUND.set(found);
-        try {
-            return machine.isPersistent() ? found.stream().findFirst() : Optional.empty();
-        } finally {
-            FOUND.set(outer);
-        }
+        return ScopedValue.where(FOUND, found).call(machine::isPersistent)
+                ? found.stream().findFirst()
+                : Optional.empty();
     }
 
     /** Reports this state to the search of this thread, if there is one. */
     public void reached() {
-        List<WorkingState<?>> found = FOUND.get();
-        if (found != null) {
-            found.add(this);
+        if (FOUND.isBound()) {
+            FOUND.get().add(this);
         }
     }
 
