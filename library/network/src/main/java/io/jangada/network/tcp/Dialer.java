@@ -41,9 +41,6 @@ final class Dialer {
         /** The peer has accepted the connection. The returned conversation continues with it. */
         Conversation established(Connection connection);
 
-        /** The peer accepts {@link StreamKind#ENTRIES}. Called before {@link #established}. */
-        default void acceptsEntries() {}
-
         /** No address has led to the peer. */
         void failed(String reason);
 
@@ -240,7 +237,6 @@ final class Dialer {
                 loop.execute(task);
             }
         }
-
     }
 
     /** A connection during the handshake. Belongs to its event loop. */
@@ -252,7 +248,6 @@ final class Dialer {
         private boolean isUnderWay;
         private boolean isTls;
         private boolean isWelcomed;
-        private int features;
         private boolean closed;
 
         Opening(Dialing dialing, String remote) {
@@ -306,7 +301,12 @@ final class Dialer {
                                 + " member, so correct it");
             }
             isWelcomed = true;
-            features = body.getInt();
+            int features = body.getInt();
+            if ((features & Hello.ACCEPTS_ENTRIES) == 0) {
+                throw new ProtocolException(
+                        "the peer runs a release older than 0.7.0: upgrade the cluster through 0.7.0, or stop all"
+                                + " members and upgrade them together");
+            }
             current.agree(compression.and(Compression.of(features)));
             Bytes shown = body.hasRemaining() ? Hello.credential(body) : Bytes.EMPTY;
             doorkeeper.decide(current, dialing.hello.to(), shown,
@@ -317,9 +317,6 @@ final class Dialer {
             switch (verdict) {
                 case Admission.Admitted ignored -> {
                     dialing.done = true;
-                    if ((features & Hello.ACCEPTS_ENTRIES) != 0) {
-                        dialing.attempt.acceptsEntries();
-                    }
                     current.become(dialing.attempt.established(current), limits.frameBytesMax());
                     if (dialing.hello.stream() == StreamKind.MESSAGES) {
                         hooks.established(dialing.hello.to());

@@ -25,7 +25,7 @@ record Hello(long clusterId, long from, long to, StreamKind stream, Compression 
     static final int CREDENTIALS = 2;
     /**
      * A bit beside the compression in WELCOME: the member accepts {@link StreamKind#ENTRIES}. It
-     * holds in all protocol versions. Earlier releases neither set it nor look at it.
+     * holds in all protocol versions, and a member refuses a peer that does not set it.
      */
     static final int ACCEPTS_ENTRIES = 2;
 

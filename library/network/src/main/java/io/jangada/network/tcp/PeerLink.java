@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Appends and proposals have a second connection, so that no other message waits behind them.
  * Notes and all acknowledgements share the first one, and so keep their order. The link is only up
- * while both connections are: otherwise a leader could stay in office without replicating. A peer
- * of an earlier release gets everything on one connection.
+ * while both connections are: otherwise a leader could stay in office without replicating.
  *
  * <p>This class keeps the connections open, and {@link LinkWriter} writes the messages to them.
  */
@@ -68,10 +67,7 @@ final class PeerLink {
     private @Nullable HostPort dialed;
     private @Nullable Attempt attempt;
     private @Nullable Connection connection;
-    /**
-     * The connection for entries; null whenever {@code connection} is. The two are the same for a
-     * peer of an earlier release.
-     */
+    /** The connection for entries; null whenever {@code connection} is. */
     private @Nullable Connection entries;
     private @Nullable Future<?> retry;
     private boolean closed;
@@ -240,7 +236,6 @@ final class PeerLink {
         /** The connection for messages, if this attempt opens the one for entries. */
         private final @Nullable Connection first;
         private Dialer.@Nullable Dialing dialing;
-        private boolean acceptsEntries;
 
         Attempt(HostPort target, @Nullable Connection first) {
             this.target = target;
@@ -254,20 +249,13 @@ final class PeerLink {
         }
 
         @Override
-        public void acceptsEntries() {
-            acceptsEntries = true;
-        }
-
-        @Override
         public Conversation established(Connection established) {
             established.watch(Math.max(1, limits.times().keepAliveMillis() / 2));
             reached = Optional.ofNullable(established.channel().remoteAddress());
-            if (first != null) {
-                connected(first, established);
-            } else if (acceptsEntries) {
+            if (first == null) {
                 new Attempt(target, established).begin();
             } else {
-                connected(established, established);
+                connected(first, established);
             }
             return new Stream(established);
         }

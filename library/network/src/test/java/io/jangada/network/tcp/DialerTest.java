@@ -74,7 +74,7 @@ class DialerTest {
         addresses = new String[]{NOBODYS, "127.0.0.1"};
         PeerLink link = open(Members.LIMITS);
         try (RawPeer peer = RawPeer.accept(server)) {
-            peer.welcome(2);
+            peer.link(server, 2);
             assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
             assertThat(link.stats().connection().lastFailure()).isEmpty();
         }
@@ -89,7 +89,7 @@ class DialerTest {
         awaitFailure(link, NOBODYS);
         addresses = new String[]{"127.0.0.1"};
         try (RawPeer peer = RawPeer.accept(server)) {
-            peer.welcome(2);
+            peer.link(server, 2);
             assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
         }
         link.close().sync();
@@ -109,7 +109,7 @@ class DialerTest {
                 times.backoffMaxMillis(), times.snapshotStallMillis())));
         try (RawPeer silent = RawPeer.accept(server);
                 RawPeer peer = RawPeer.accept(server)) {
-            peer.welcome(2);
+            peer.link(server, 2);
             assertThat(silent.isClosedByOther()).isTrue();
             assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
             assertThat(link.stats().connection().lastFailure())
@@ -123,7 +123,7 @@ class DialerTest {
         addresses = new String[]{"127.0.0.1"};
         PeerLink link = open(Members.LIMITS);
         try (RawPeer peer = RawPeer.accept(server)) {
-            peer.welcome(2);
+            peer.link(server, 2);
             assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
             server.close();
         }
@@ -147,7 +147,7 @@ class DialerTest {
         PeerLink link = open(Members.LIMITS);
         for (int i = 0; i < 3; i++) {
             try (RawPeer peer = RawPeer.accept(server)) {
-                peer.welcome(2);
+                peer.link(server, 2);
                 assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
             }
         }
@@ -171,7 +171,7 @@ class DialerTest {
         PeerLink link = open(Members.LIMITS.withTimes(
                 new TcpLimits.Times(60_000, 48_000, 600_000, 20, 1_000, 60_000)));
         try (RawPeer peer = RawPeer.accept(server)) {
-            peer.welcome(2);
+            peer.link(server, 2);
             assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
         }
         // The next connection waits in the server's backlog, without an answer.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.RecordingListener;
-import io.jangada.network.Samples;
 import io.jangada.network.codec.MessageCodec;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
@@ -58,7 +57,7 @@ class PeerLinkTest {
                 LIMITS, heard, () -> false, new Backoff(LIMITS.times(), new Random(1)),
                 InstantSource.system());
         link.open();
-        peer = RawPeer.accept(server).welcome(2);
+        peer = RawPeer.accept(server).link(server, 2);
         assertThat(RecordingListener.next(heard.connected)).isEqualTo(2);
     }
 
@@ -70,23 +69,28 @@ class PeerLinkTest {
         members.close();
     }
 
-    /** Tells the link that nothing has arrived for half of the keep-alive time. */
-    private void idle() throws InterruptedException {
-        for (Channel channel : channels) {
+    /** Tells the link that nothing has arrived from {@code end} for half of the keep-alive time. */
+    private void idle(RawPeer end) throws InterruptedException {
+        for (Channel channel : channelsTo(end)) {
             channel.eventLoop().submit(() -> channel.pipeline()
                     .fireUserEventTriggered(IdleStateEvent.READER_IDLE_STATE_EVENT)).sync();
         }
     }
 
+    /** Empty once the link has closed that connection. */
+    private List<Channel> channelsTo(RawPeer end) {
+        return channels.stream().filter(one -> end.remote().equals(one.localAddress())).toList();
+    }
+
     private void sendLarge() throws IOException {
         link.send(1, LARGE);
-        peer.skip(1);
+        peer.entries().skip(1);
     }
 
     @Test
     void aPeerThatAnswersIsNotGivenUp() throws Exception {
         for (int i = 0; i < 3; i++) {
-            idle();
+            idle(peer);
             assertThat(peer.receive().kind()).isEqualTo(FrameKind.PING);
             peer.send(FrameKind.PONG, ByteBuffer.allocate(0));
             peer.send(FrameKind.NOTE, ByteBuffer.allocate(1));
@@ -100,19 +104,22 @@ class PeerLinkTest {
     void listenersNoteLeavesBeforeAMessageThatRacesTheWelcome() throws Exception {
         heard.onConnected = id -> link.note(Bytes.utf8("first"));
         peer.close();
-        peer = RawPeer.accept(server);
-        members.loop().submit(() -> channels.forEach(channel -> channel.pipeline()
-                .addFirst(beforeFirstRead(() -> link.send(1, Samples.numbered(1, 2, 1)))))).sync();
+        peer = RawPeer.accept(server).welcome(2);
+        try (RawPeer entries = RawPeer.accept(server)) {
+            var heartbeat = new Message.Heartbeat(1, 2, 1, 0, 0);
+            members.loop().submit(() -> channelsTo(entries).getFirst().pipeline()
+                    .addFirst(beforeFirstRead(() -> link.send(1, heartbeat)))).sync();
 
-        peer.welcome(2);
+            entries.welcome(2);
 
-        assertThat(peer.receive()).isEqualTo(new RawPeer.Received(FrameKind.NOTE, "first"));
-        assertThat(peer.receive().kind()).isEqualTo(FrameKind.MESSAGE);
+            assertThat(peer.receive()).isEqualTo(new RawPeer.Received(FrameKind.NOTE, "first"));
+            assertThat(peer.receive().kind()).isEqualTo(FrameKind.MESSAGE);
+        }
     }
 
     @Test
     void connectionThatAnotherThreadHasClosedDeliversNoMoreFrames() throws Exception {
-        Channel channel = channels.iterator().next();
+        Channel channel = channelsTo(peer).getFirst();
         Connection connection = channel.pipeline().get(Connection.class);
         members.loop().submit(() -> channel.pipeline().addFirst(beforeFirstRead(
                 () -> CompletableFuture.runAsync(() -> connection.close("replaced")).join())))
@@ -138,12 +145,12 @@ class PeerLinkTest {
     @Test
     void aPeerThatReadsALargeFrameSlowlyIsNotGivenUp() throws Exception {
         sendLarge();
-        idle();
-        peer.skip(ENTRY_BYTES / 2);
-        idle();
-        peer.skip(Frame.OVERHEAD_BYTES + MessageCodec.encodedBytes(LARGE) - ENTRY_BYTES / 2 - 1);
+        idle(peer.entries());
+        peer.entries().skip(ENTRY_BYTES / 2);
+        idle(peer.entries());
+        peer.entries().skip(Frame.OVERHEAD_BYTES + MessageCodec.encodedBytes(LARGE) - ENTRY_BYTES / 2 - 1);
 
-        assertThat(peer.receive().kind()).isEqualTo(FrameKind.PING);
+        assertThat(peer.entries().receive().kind()).isEqualTo(FrameKind.PING);
         assertThat(link.stats().isConnected()).isTrue();
     }
 
@@ -151,7 +158,7 @@ class PeerLinkTest {
     void aPeerThatReadsNoMoreOfALargeFrameIsGivenUp() throws Exception {
         sendLarge();
         while (link.stats().isConnected()) {
-            idle();
+            idle(peer.entries());
         }
         assertThat(link.stats().connection().lastFailure()).contains("nothing heard");
     }

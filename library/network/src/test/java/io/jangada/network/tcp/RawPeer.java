@@ -10,9 +10,12 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The other end of a connection. It writes raw bytes, so tests can make it violate the protocol.
@@ -31,6 +34,7 @@ final class RawPeer implements AutoCloseable {
 
     private final Socket socket;
     private final DataInputStream in;
+    private @Nullable RawPeer entries;
 
     private RawPeer(Socket socket) throws IOException {
         this.socket = socket;
@@ -64,8 +68,25 @@ final class RawPeer implements AutoCloseable {
     RawPeer welcome(long member, Compression compression) throws IOException {
         receive();
         send(FrameKind.WELCOME,
-                ByteBuffer.allocate(12).putLong(member).putInt(compression.bit()).flip());
+                ByteBuffer.allocate(12).putLong(member)
+                        .putInt(compression.bit() | Hello.ACCEPTS_ENTRIES).flip());
         return this;
+    }
+
+    /** Welcomes this connection for messages, and then the one for {@link #entries} at {@code server}. Both close together. */
+    RawPeer link(ServerSocket server, long member) throws IOException {
+        welcome(member);
+        entries = accept(server).welcome(member);
+        return this;
+    }
+
+    RawPeer entries() {
+        return Objects.requireNonNull(entries);
+    }
+
+    /** The address of the member's end. */
+    SocketAddress remote() {
+        return socket.getRemoteSocketAddress();
     }
 
     void send(FrameKind kind, ByteBuffer body) throws IOException {
@@ -137,5 +158,8 @@ final class RawPeer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         socket.close();
+        if (entries != null) {
+            entries.close();
+        }
     }
 }

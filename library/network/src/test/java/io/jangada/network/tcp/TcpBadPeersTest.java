@@ -101,7 +101,7 @@ class TcpBadPeersTest {
         try (ServerSocket server = serverSocket()) {
             one.network().addPeer(
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
-            try (RawPeer halfOpen = RawPeer.accept(server).welcome(2);
+            try (RawPeer halfOpen = RawPeer.accept(server).link(server, 2);
                     RawPeer silent = RawPeer.connect(one.address()).handshake(FROM_TWO)) {
                 Message large = append(1, 2, 1 << 20);
                 while (one.heard().dropped.isEmpty()) {
@@ -110,7 +110,7 @@ class TcpBadPeersTest {
                 threeIsWell();
                 assertThat(stats(2).queued().bytes())
                         .isLessThanOrEqualTo(Members.LIMITS.queue().bytesMax());
-                assertThat(halfOpen.receiveBytes()).isPositive();
+                assertThat(halfOpen.entries().receiveBytes()).isPositive();
                 silent.send(new byte[]{0, 0});
                 threeIsWell();
             }
@@ -124,7 +124,7 @@ class TcpBadPeersTest {
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
             for (int i = 0; i < 50; i++) {
                 try (RawPeer in = RawPeer.connect(one.address()).handshake(FROM_TWO);
-                        RawPeer out = RawPeer.accept(server).welcome(2)) {
+                        RawPeer out = RawPeer.accept(server).link(server, 2)) {
                     in.send(Samples.numbered(2, 1, i));
                     one.network().send(1, Samples.numbered(1, 2, i));
                     assertThat(one.heard().next()).isEqualTo(Samples.numbered(2, 1, i));

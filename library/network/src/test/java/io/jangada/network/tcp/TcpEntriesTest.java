@@ -99,10 +99,18 @@ class TcpEntriesTest {
     }
 
     @Test
-    void aPeerOfAnEarlierReleaseGetsAppendsOnItsOnlyConnection() throws Exception {
-        try (RawPeer earlier = RawPeer.accept(server).welcome(2)) {
-            one.network().send(1, append(1_000));
-            assertThat(earlier.receiveBytes()).isGreaterThan(1_000);
+    void aPeerWithoutAConnectionForEntriesIsRefused() throws Exception {
+        try (RawPeer older = RawPeer.accept(server)) {
+            assertThat(older.receive().kind()).isEqualTo(FrameKind.HELLO);
+            older.send(FrameKind.WELCOME, ByteBuffer.allocate(12).putLong(2).putInt(0).flip());
+
+            assertThat(older.isClosedByOther()).isTrue();
+        }
+        try (RawPeer next = RawPeer.accept(server)) {
+            assertThat(next.receive().kind()).isEqualTo(FrameKind.HELLO);
+            assertThat(one.network().stats().getFirst().connection().lastFailure())
+                    .contains("older than 0.7.0: upgrade the cluster");
+            assertThat(one.heard().connected).isEmpty();
         }
     }
 
@@ -117,11 +125,7 @@ class TcpEntriesTest {
     }
 
     private RawPeer welcome() throws IOException {
-        RawPeer peer = RawPeer.accept(server);
-        assertThat(peer.receive().kind()).isEqualTo(FrameKind.HELLO);
-        peer.send(FrameKind.WELCOME,
-                ByteBuffer.allocate(12).putLong(2).putInt(Hello.ACCEPTS_ENTRIES).flip());
-        return peer;
+        return RawPeer.accept(server).welcome(2);
     }
 
     private static Message append(int bytes) {

@@ -329,7 +329,7 @@ class TcpNetworkTest {
             sendUntilReceived(one, three, 3);
             one.network().addPeer(
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
-            try (RawPeer stuck = RawPeer.accept(server).welcome(2)) {
+            try (RawPeer stuck = RawPeer.accept(server).link(server, 2)) {
                 // Far more than the kernel's buffers and the queue hold.
                 int offered = 2_000;
                 Message large = append(64 << 10);
@@ -343,7 +343,7 @@ class TcpNetworkTest {
                 assertThat(RecordingListener.next(one.heard().unreachable)).isEqualTo(2);
                 one.network().send(GROUP, Samples.numbered(1, 3, 99));
                 assertThat(three.heard().next()).isEqualTo(Samples.numbered(1, 3, 99));
-                assertThat(stuck.receive().kind()).isEqualTo(FrameKind.MESSAGE);
+                assertThat(stuck.entries().receive().kind()).isEqualTo(FrameKind.MESSAGE);
                 PeerStats after = one.network().stats().get(0);
                 assertThat(after.sent().messages()).isLessThan(offered);
                 assertThat(after.isConnected()).isTrue();
@@ -362,7 +362,7 @@ class TcpNetworkTest {
             Member one = members.start(1, limits);
             one.network().addPeer(
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
-            try (RawPeer slow = RawPeer.accept(server).welcome(2)) {
+            try (RawPeer slow = RawPeer.accept(server).link(server, 2)) {
                 Message large = append(256 << 10);
                 int accepted = -1; // The last message is not accepted.
                 do {
@@ -373,13 +373,9 @@ class TcpNetworkTest {
                 one.network().send(GROUP, heartbeat);
                 assertThat(one.heard().dropped).doesNotContain(heartbeat);
 
-                int before = 0;
-                while (slow.receiveBytes() > 1_000) {
-                    before++;
-                }
-                assertThat(before).isLessThan(accepted);
-                for (int i = before; i < accepted; i++) {
-                    assertThat(slow.receiveBytes()).isGreaterThan(1_000);
+                assertThat(slow.receiveBytes()).isLessThan(1_000);
+                for (int i = 0; i < accepted; i++) {
+                    assertThat(slow.entries().receiveBytes()).isGreaterThan(1_000);
                 }
             }
         }
@@ -393,12 +389,12 @@ class TcpNetworkTest {
             Member one = members.start(1, limits);
             one.network().addPeer(
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
-            try (RawPeer silent = RawPeer.accept(server).welcome(2)) {
+            try (RawPeer silent = RawPeer.accept(server).link(server, 2)) {
                 assertThat(silent.receive().kind()).isEqualTo(FrameKind.PING);
                 assertThat(silent.isClosedByOther()).isTrue();
             }
             // The member reconnects by itself.
-            try (RawPeer again = RawPeer.accept(server).welcome(2)) {
+            try (RawPeer again = RawPeer.accept(server).link(server, 2)) {
                 assertThat(again.receive().kind()).isEqualTo(FrameKind.PING);
                 assertThat(one.network().stats().get(0).connection().lastFailure())
                         .contains("nothing heard");
