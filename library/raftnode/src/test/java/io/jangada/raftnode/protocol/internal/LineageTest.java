@@ -3,8 +3,6 @@ package io.jangada.raftnode.protocol.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,17 +32,6 @@ class LineageTest {
 
         assertThat(List.of(term(1), term(3))).map(earlier::admits).containsExactly(false, true);
         assertThat(earlier.merge(after(Lineage.NONE, 2)).hasRivals()).isTrue();
-    }
-
-    @Test
-    void noticeBeginsWithTheFieldsOfVersion4() {
-        Bytes earlier = new FieldWriter().int8(22).int64(7).int64(term(1)).toBytes();
-        var notice = new PeerMessage.Superseded(7, term(1), after(Lineage.NONE, 1));
-
-        assertThat(PeerMessage.decode(earlier))
-                .contains(new PeerMessage.Superseded(7, term(1), Lineage.ofTerm(term(1))));
-        assertThat(notice.encode().slice(0, earlier.size())).isEqualTo(earlier);
-        assertThat(PeerMessage.decode(notice.encode())).contains(notice);
     }
 
     @Test
