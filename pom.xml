@@ -545,7 +545,7 @@
               <include>config/**/*.java</include>
             </includes>
             <eclipse>
-              <version>4.33</version>
+              <version>4.41</version>
               <file>${root.dir}/config/eclipse-format.properties</file>
             </eclipse>
             <importOrder>

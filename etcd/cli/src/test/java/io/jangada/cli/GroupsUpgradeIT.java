@@ -39,7 +39,8 @@ class GroupsUpgradeIT {
     private Path folder;
 
     GroupsUpgradeIT() throws IOException {
-        addresses = FreePorts.reserve(HOST_COUNT).stream().map(port -> "127.0.0.1:" + port).toList();
+        addresses = FreePorts.reserve(HOST_COUNT).stream().map(port -> "127.0.0.1:" + port)
+                .toList();
     }
 
     @AfterEach

@@ -44,7 +44,8 @@ final class Logins implements ClientInterceptor {
     /** Connections without TLS, whose calls pass through this object. */
     Transport transport() {
         return new Transport("http", "http", List.of(), endpoint -> NettyChannelBuilder
-                .forTarget(endpoint).usePlaintext().maxInboundMessageSize(Integer.MAX_VALUE).intercept(this).build());
+                .forTarget(endpoint).usePlaintext().maxInboundMessageSize(Integer.MAX_VALUE)
+                .intercept(this).build());
     }
 
     /** Gives tokens to all further calls. */

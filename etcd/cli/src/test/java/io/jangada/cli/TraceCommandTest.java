@@ -77,8 +77,10 @@ class TraceCommandTest {
         run("auth", "enable");
         // The member keeps one timeline in 100 ms. A single put would lose it to the log-in before it.
         run("--user=u:u", "bench", "put", "--rate=50", "--warm-up=0", "--duration=1");
-        List<Trace> own = List.of(new Gson().fromJson(run("--user=u:u", "trace", "slow", "-w", "json"), Trace[].class));
-        List<Trace> all = List.of(new Gson().fromJson(run("--user=root:r", "trace", "slow", "-w", "json"), Trace[].class));
+        List<Trace> own = List.of(new Gson()
+                .fromJson(run("--user=u:u", "trace", "slow", "-w", "json"), Trace[].class));
+        List<Trace> all = List.of(new Gson()
+                .fromJson(run("--user=root:r", "trace", "slow", "-w", "json"), Trace[].class));
         assertThat(own).isNotEmpty();
         assertThat(own).allSatisfy(trace -> assertThat(trace.user()).isEqualTo("u"));
         assertThat(own).hasSizeLessThan(all.size());

@@ -64,7 +64,8 @@ class ClientLimitsTest {
     }
 
     private static ClientLimits limits(Duration stall) {
-        return new ClientLimits(100, 10_000, 1 << 30, stall, 100, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
+        return new ClientLimits(100, 10_000, 1 << 30, stall, 100, 0, Map.of(),
+                ClientLimits.DEFAULT.warningRequestDuration());
     }
 
     private static int port(OneMember member) {
@@ -98,7 +99,8 @@ class ClientLimitsTest {
     @Test
     void clientMayCancelManyCalls() throws Exception {
         ClientLimits limits = new ClientLimits(100, 10_000, 1 << 30, NEVER,
-                ClientLimits.DEFAULT.streamResetsMax(), 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
+                ClientLimits.DEFAULT.streamResetsMax(), 0, Map.of(),
+                ClientLimits.DEFAULT.warningRequestDuration());
         try (OneMember member = start(limits);
                 RawHttp2 client = new RawHttp2(port(member), 65_535)) {
             int stream = 1;
@@ -163,7 +165,8 @@ class ClientLimitsTest {
     /** The member holds only the keys. */
     @Test
     void deletionDoesNotHoldLongValues() throws Exception {
-        ClientLimits limits = new ClientLimits(100, 10_000, 1 << 20, NEVER, 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
+        ClientLimits limits = new ClientLimits(100, 10_000, 1 << 20, NEVER, 0, 0, Map.of(),
+                ClientLimits.DEFAULT.warningRequestDuration());
         try (OneMember member = start(limits)) {
             var kv = KVGrpc.newBlockingStub(member.channel());
             for (int i = 0; i < 10; i++) {
@@ -315,7 +318,8 @@ class ClientLimitsTest {
 
     @Test
     void connectionAboveTheLimitIsClosedAtOnce() throws Exception {
-        ClientLimits limits = new ClientLimits(3, 10_000, 1 << 30, NEVER, 100, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
+        ClientLimits limits = new ClientLimits(3, 10_000, 1 << 30, NEVER, 100, 0, Map.of(),
+                ClientLimits.DEFAULT.warningRequestDuration());
         try (OneMember member = start(limits)) { // Its own channel is one connection.
             List<Socket> held = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -337,7 +341,8 @@ class ClientLimitsTest {
 
     @Test
     void waitingRangesAreLimited() throws Exception {
-        ClientLimits limits = new ClientLimits(100, 1, 1 << 30, NEVER, 100, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration());
+        ClientLimits limits = new ClientLimits(100, 1, 1 << 30, NEVER, 100, 0, Map.of(),
+                ClientLimits.DEFAULT.warningRequestDuration());
         try (OneMember member = start(limits)) {
             RangeRequest all = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1]))
                     .setRangeEnd(ByteString.copyFrom(new byte[1])).build();

@@ -177,7 +177,8 @@ class ClientTlsTest {
     void eachCertificateHasARateOfItsOwnWithoutAuthentication() throws Exception {
         try (EtcdServer server = EtcdServer.start(OneMember.config(folder.resolve("data"))
                 .listenClientUrls("https://127.0.0.1:0")
-                .limits(new ClientLimits(100, 100, 1 << 20, Duration.ZERO, 0, 1, Map.of(), ClientLimits.DEFAULT.warningRequestDuration()))
+                .limits(new ClientLimits(100, 100, 1 << 20, Duration.ZERO, 0, 1, Map.of(),
+                        ClientLimits.DEFAULT.warningRequestDuration()))
                 .tls(new TlsConfig(new TlsSide.Files(files), new TlsSide.Plain(),
                         CertificateUse.USER))
                 .build());
@@ -322,7 +323,8 @@ class ClientTlsTest {
                 .http(new HttpConfig(List.of(),
                         ServerUrl.parseList("--listen-metrics-urls",
                                 "https://127.0.0.1:0"),
-                        Set.of("*"), Set.of("for.plain.http.only"), true, false, ConsoleMode.READ_ONLY))
+                        Set.of("*"), Set.of("for.plain.http.only"), true, false,
+                        ConsoleMode.READ_ONLY))
                 .tls(tls).build();
     }
 

@@ -37,7 +37,8 @@ final class Linkage {
                 case MemberRefEntry use when isChecked(use.owner()) && !has(use.owner(), use) ->
                     missing.add(
                             uses + use.owner().asInternalName() + "." + use.name().stringValue());
-                default -> {}
+                default -> {
+                }
             }
         }
         return missing;

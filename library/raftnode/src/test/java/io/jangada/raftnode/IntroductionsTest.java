@@ -99,12 +99,14 @@ class IntroductionsTest {
     }
 
     static Bytes reply(Run known, boolean isAlive, long group) {
-        return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(), Map.of(), Map.of(), FIRST, GroupSet.ANY).encode();
+        return new ReportAnswer(known, isAlive, Map.of(group, EntryId.ZERO), Set.of(), Map.of(),
+                Map.of(), FIRST, GroupSet.ANY).encode();
     }
 
     /** The answer of a peer that has founded {@code group} with these voters. */
     static Bytes foundersReply(long group, Set<Long> voters) {
-        return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(), Map.of(group, new Electorate(1, voters)), Map.of(), FIRST, GroupSet.ANY)
+        return new ReportAnswer(Run.NONE, false, Map.of(group, EntryId.ZERO), Set.of(),
+                Map.of(group, new Electorate(1, voters)), Map.of(), FIRST, GroupSet.ANY)
                 .encode();
     }
 

@@ -256,7 +256,8 @@ class ReplacedMemberTest {
     void memberThatAnEarlierReleaseHasDemotedBecomesAVoter() throws IOException {
         proposeChange(ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
         hosts.crash(1);
-        try (SlotFile file = SlotFile.open(cluster.disk(1), BINDINGS.resolveSibling(MemberRecord.FILE),
+        try (SlotFile file = SlotFile.open(cluster.disk(1),
+                BINDINGS.resolveSibling(MemberRecord.FILE),
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES)) {
             file.write(OlderRecords.withLossOfAVoter(file.content().orElseThrow(), 1));
         }
@@ -308,7 +309,8 @@ class ReplacedMemberTest {
     private void proposeChange(ConfChangeType type, Bytes context) {
         CompletableFuture<MembershipResult> result = new CompletableFuture<>();
         hosts.lead(2, 1).running().proposals().proposeAsLeader(new ConfChange.V2(
-                ConfChangeTransition.AUTO, List.of(new ConfChangeSingle(type, 1)), context), result);
+                ConfChangeTransition.AUTO, List.of(new ConfChangeSingle(type, 1)), context),
+                result);
         cluster.result(result);
         hosts.pause();
     }

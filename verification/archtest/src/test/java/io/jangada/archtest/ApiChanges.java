@@ -34,7 +34,8 @@ final class ApiChanges {
      * @param name how a program names what has changed: {@code Type}, {@code Type.member} or {@code new Type}
      */
     record Break(String name, String change) {
-        private static final Pattern BREAKING = Pattern.compile("(?ms)^### Breaking.*?(?=^#{2,3} |\\z)");
+        private static final Pattern BREAKING = Pattern
+                .compile("(?ms)^### Breaking.*?(?=^#{2,3} |\\z)");
 
         /** Whether a section "Breaking" of {@code changelog} has the name in a code span. Parameters may follow the name. */
         boolean isAnnouncedIn(String changelog) {

@@ -38,7 +38,8 @@ class ApiChangesTest {
                         public void wire(io.jangada.other.Wiring wiring) {}
                     }""",
             "lib/old/Old.java", "package lib.old; public class Old {}",
-            "io/jangada/other/Wiring.java", "package io.jangada.other; public enum Wiring { A, B }");
+            "io/jangada/other/Wiring.java",
+            "package io.jangada.other; public enum Wiring { A, B }");
     private static final Map<String, String> PRESENT = Map.of(
             "module-info.java", "module lib { exports lib; exports io.jangada.other; }",
             "lib/Api.java", """

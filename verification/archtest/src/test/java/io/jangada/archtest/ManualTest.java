@@ -26,7 +26,8 @@ class ManualTest {
 
     @Test
     void onlyNamedMembersBringTheTypesOfTheirSignatures() {
-        assertThat(api("docs/library/embedding.md", "```java\nAclEntry.newBuilder().setFlags(all);\n```"))
+        assertThat(api("docs/library/embedding.md",
+                "```java\nAclEntry.newBuilder().setFlags(all);\n```"))
                 .containsOnly(AclEntry.class, AclEntry.Builder.class, AclEntryFlag.class);
     }
 

@@ -12,5 +12,4 @@ package io.jangada.server.backup;
  * @param version of the state's format, which etcd 3.6 and later write; empty if missing
  */
 public record SnapshotStatus(long hash, long revision, long rows, long bytes, long keys,
-        String version) {
-}
+        String version) {}

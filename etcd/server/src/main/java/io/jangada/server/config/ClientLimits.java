@@ -39,7 +39,8 @@ public record ClientLimits(int connectionsMax, int rangesWaitingMax, long respon
 
     /** The defaults of the flags. */
     public static final ClientLimits DEFAULT = new ClientLimits(32_768, 65_536,
-            Runtime.getRuntime().maxMemory() / 4, Duration.ofMinutes(1), 0, 0, Map.of(), Duration.ofMillis(300));
+            Runtime.getRuntime().maxMemory() / 4, Duration.ofMinutes(1), 0, 0, Map.of(),
+            Duration.ofMillis(300));
 
     public ClientLimits {
         methodRequestsPerSecond = Map.copyOf(methodRequestsPerSecond);

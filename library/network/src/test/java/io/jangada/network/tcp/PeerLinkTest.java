@@ -148,7 +148,8 @@ class PeerLinkTest {
         idle(peer.entries());
         peer.entries().skip(ENTRY_BYTES / 2);
         idle(peer.entries());
-        peer.entries().skip(Frame.OVERHEAD_BYTES + MessageCodec.encodedBytes(LARGE) - ENTRY_BYTES / 2 - 1);
+        peer.entries().skip(
+                Frame.OVERHEAD_BYTES + MessageCodec.encodedBytes(LARGE) - ENTRY_BYTES / 2 - 1);
 
         assertThat(peer.entries().receive().kind()).isEqualTo(FrameKind.PING);
         assertThat(link.stats().isConnected()).isTrue();

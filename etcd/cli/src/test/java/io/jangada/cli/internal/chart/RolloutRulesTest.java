@@ -204,7 +204,9 @@ class RolloutRulesTest {
         String[] words = text.split(" +", 0);
         for (String word : words) {
             if (!word.equals("-")) {
-                String usual = word.matches("(AVAILABLE|READY).*") ? "Ap0" + words.length : "silent";
+                String usual = word.matches("(AVAILABLE|READY).*")
+                        ? "Ap0" + words.length
+                        : "silent";
                 String code = word.contains(":") ? word.replaceFirst("[^:]*:", "") : usual;
                 pods.add(new Release.Pod(claims.size(), "",
                         Release.Health.valueOf(word.replaceAll("[*!:].*", "")), word.contains("*"),

@@ -134,7 +134,7 @@ public final class RequestTimer implements Timing.Source {
                 if (isSlow) {
                     timelines.slow(finished);
                 }
-                makeChosenTimelines( finished, status, json -> {
+                makeChosenTimelines(finished, status, json -> {
                     trailers.put(RequestTrace.TIMELINE, json.getBytes(StandardCharsets.UTF_8));
                     call.close(status, trailers);
                 });

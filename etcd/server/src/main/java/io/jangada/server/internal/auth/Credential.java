@@ -33,7 +33,7 @@ public sealed interface Credential {
                     ? text.substring(Headers.BEARER.length())
                     : text);
         }
-        return headers.containsKey(Headers.GATEWAY) 
+        return headers.containsKey(Headers.GATEWAY)
                 ? new None()
                 : commonName.<Credential>map(CommonName::new).orElseGet(None::new);
     }

@@ -108,7 +108,8 @@ public final class ClusterVersion {
         int stored = stored();
         boolean decides = status.isLeader() || stored == AppliedRecord.UNKNOWN_VERSION;
         if (decides && lowest.getAsInt() > stored) {
-            member.readIndex(RequestContext.NONE, member.loop(), () -> maybeRaise(this::start, this::start),
+            member.readIndex(RequestContext.NONE, member.loop(),
+                    () -> maybeRaise(this::start, this::start),
                     refusal -> start());
         } else {
             start();

@@ -54,7 +54,8 @@ final class SnapshotStream {
      *
      * @param all learns when the backup is over
      */
-    SnapshotStream(SnapshotStreams all, RequestContext context, ServerCallStreamObserver<SnapshotResponse> out) {
+    SnapshotStream(SnapshotStreams all, RequestContext context,
+            ServerCallStreamObserver<SnapshotResponse> out) {
         this.all = all;
         this.out = out;
         this.ticket = context.ticket();

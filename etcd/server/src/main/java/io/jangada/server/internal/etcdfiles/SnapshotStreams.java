@@ -38,7 +38,8 @@ public final class SnapshotStreams implements AutoCloseable {
         this.member = member;
         this.threads = new ThreadPoolExecutor(OPEN_MAX, OPEN_MAX, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), // Only open backups add tasks.
-                Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0).factory());
+                Thread.ofPlatform().daemon().name("backup-" + member.config().name() + "-", 0)
+                        .factory());
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -15,7 +15,8 @@ import java.util.List;
  */
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
         QuorumFacts quorum, OriginFacts origin,
-        List<PeerFacts> peers, boolean hasTooOldPeer, LagFacts lag, DiskFacts disk, StoreFacts store, StandbyFacts standby,
+        List<PeerFacts> peers, boolean hasTooOldPeer, LagFacts lag, DiskFacts disk,
+        StoreFacts store, StandbyFacts standby,
         List<TlsFacts> tls,
         Duration pause, LoadFacts load) {
 

@@ -45,7 +45,8 @@ final class Observation {
         this.scheduler = scheduler;
         this.trials = trials;
         this.formerPeers = formerPeers;
-        load = new LoadHistory(clients, new RefusalLog(LoggerFactory.getLogger(RefusalLog.class), member.nanos()));
+        load = new LoadHistory(clients,
+                new RefusalLog(LoggerFactory.getLogger(RefusalLog.class), member.nanos()));
         condition = GroupInternals.of(member.node());
         electionTimeout = Duration.ofMillis(member.config().electionTimeoutMillis());
         history = new History(member.nanos(), electionTimeout);

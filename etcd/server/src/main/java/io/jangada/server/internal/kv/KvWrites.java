@@ -212,7 +212,8 @@ public final class KvWrites {
     }
 
     /** A compaction frees space, so it waits for no turn. */
-    public void compact(RequestContext context, CompactionRequest request, StreamObserver<CompactionResponse> out) {
+    public void compact(RequestContext context, CompactionRequest request,
+            StreamObserver<CompactionResponse> out) {
         member.propose(context,
                 InternalRaftRequest.newBuilder().setCompaction(request).build(),
                 new LocalMember.Answer() {

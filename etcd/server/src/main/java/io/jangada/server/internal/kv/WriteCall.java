@@ -36,7 +36,8 @@ public final class WriteCall {
     /** Takes a request through the log, with one entry or with several. */
     @FunctionalInterface
     public interface Proposing {
-        void propose(RequestContext context, InternalRaftRequest request, LocalMember.Answer answer);
+        void propose(RequestContext context, InternalRaftRequest request,
+                LocalMember.Answer answer);
     }
 
     public WriteCall(WaitingWrites waiting, ScheduledCall<?> call) {

@@ -38,7 +38,8 @@ public final class ElectionService {
         this.queues = queues;
     }
 
-    public void campaign(RequestContext context, CampaignRequest request, ServerCallStreamObserver<CampaignResponse> out) {
+    public void campaign(RequestContext context, CampaignRequest request,
+            ServerCallStreamObserver<CampaignResponse> out) {
         LocalKv here = queues.servicesFor(context);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (taken, found) -> CampaignResponse.newBuilder()
@@ -53,7 +54,8 @@ public final class ElectionService {
                         request.getValue()));
     }
 
-    public void proclaim(RequestContext context, ProclaimRequest request, StreamObserver<ProclaimResponse> out) {
+    public void proclaim(RequestContext context, ProclaimRequest request,
+            StreamObserver<ProclaimResponse> out) {
         if (!request.hasLeader()) {
             out.onError(NO_LEADER_KEY.asRuntimeException());
             return;
@@ -72,7 +74,8 @@ public final class ElectionService {
                 });
     }
 
-    public void resign(RequestContext context, ResignRequest request, StreamObserver<ResignResponse> out) {
+    public void resign(RequestContext context, ResignRequest request,
+            StreamObserver<ResignResponse> out) {
         if (!request.hasLeader()) {
             out.onError(NO_LEADER_KEY.asRuntimeException());
             return;
@@ -96,7 +99,8 @@ public final class ElectionService {
         });
     }
 
-    public void leader(RequestContext context, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> out) {
+    public void leader(RequestContext context, LeaderRequest request,
+            ServerCallStreamObserver<LeaderResponse> out) {
         var ignored = queues.servicesFor(context).range(Queues.first(request.getName()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
@@ -111,7 +115,8 @@ public final class ElectionService {
                 });
     }
 
-    public void observe(RequestContext context, LeaderRequest request, ServerCallStreamObserver<LeaderResponse> out) {
+    public void observe(RequestContext context, LeaderRequest request,
+            ServerCallStreamObserver<LeaderResponse> out) {
         new Observation(queues, context, request.getName(),
                 out).begin();
     }

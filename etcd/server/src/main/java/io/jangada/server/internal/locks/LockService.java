@@ -27,7 +27,8 @@ public final class LockService {
         this.queues = queues;
     }
 
-    public void lock(RequestContext context, LockRequest request, ServerCallStreamObserver<LockResponse> out) {
+    public void lock(RequestContext context, LockRequest request,
+            ServerCallStreamObserver<LockResponse> out) {
         LocalKv here = queues.servicesFor(context);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
                 (place, found) -> LockResponse.newBuilder().setHeader(found.getHeader())
@@ -37,7 +38,8 @@ public final class LockService {
                         ByteString.EMPTY));
     }
 
-    public void unlock(RequestContext context, UnlockRequest request, StreamObserver<UnlockResponse> out) {
+    public void unlock(RequestContext context, UnlockRequest request,
+            StreamObserver<UnlockResponse> out) {
         var ignored = queues.servicesFor(context)
                 .delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
                 .whenComplete((deleted, failure) -> {

@@ -18,7 +18,7 @@ public final class ServerQuestionHandler implements Answerer {
     private final GroupInternals group;
 
     /** {@code leader} answers the questions for the leader, and {@code figures} those for the console's figures. */
-    public ServerQuestionHandler(RaftNode<?> node, Clock clock, 
+    public ServerQuestionHandler(RaftNode<?> node, Clock clock,
             BiConsumer<ServerQuestion.ForLeader, Consumer<Bytes>> leader,
             Consumer<Consumer<Bytes>> figures) {
         this.leader = leader;

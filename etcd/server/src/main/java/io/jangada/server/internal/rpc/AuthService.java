@@ -78,20 +78,25 @@ public final class AuthService {
         authentication.authenticate(context, request, out);
     }
 
-    public void authStatus(RequestContext context, AuthStatusRequest request, StreamObserver<AuthStatusResponse> out) {
-        read(context, out, state -> answer(out, AuthStatusResponse.newBuilder().setEnabled(state.enabled())
-                .setAuthRevision(state.revision()).build()));
+    public void authStatus(RequestContext context, AuthStatusRequest request,
+            StreamObserver<AuthStatusResponse> out) {
+        read(context, out,
+                state -> answer(out, AuthStatusResponse.newBuilder().setEnabled(state.enabled())
+                        .setAuthRevision(state.revision()).build()));
     }
 
-    public void authEnable(RequestContext context, AuthEnableRequest request, StreamObserver<AuthEnableResponse> out) {
+    public void authEnable(RequestContext context, AuthEnableRequest request,
+            StreamObserver<AuthEnableResponse> out) {
         propose(context, InternalRaftRequest.newBuilder().setAuthEnable(request), out);
     }
 
-    public void authDisable(RequestContext context, AuthDisableRequest request, StreamObserver<AuthDisableResponse> out) {
+    public void authDisable(RequestContext context, AuthDisableRequest request,
+            StreamObserver<AuthDisableResponse> out) {
         propose(context, InternalRaftRequest.newBuilder().setAuthDisable(request), out);
     }
 
-    public void userAdd(RequestContext context, AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> out) {
+    public void userAdd(RequestContext context, AuthUserAddRequest request,
+            StreamObserver<AuthUserAddResponse> out) {
         AuthUserAddRequest.Builder entry = request.toBuilder().clearPassword()
                 .clearHashedPassword();
         if (request.getName().isEmpty()) {
@@ -106,14 +111,16 @@ public final class AuthService {
         }
     }
 
-    public void userGet(RequestContext context, AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> out) {
+    public void userGet(RequestContext context, AuthUserGetRequest request,
+            StreamObserver<AuthUserGetResponse> out) {
         read(context, out, state -> state.user(request.getName()).ifPresentOrElse(
                 user -> answer(out,
                         AuthUserGetResponse.newBuilder().addAllRoles(user.getRolesList()).build()),
                 () -> out.onError(EtcdError.USER_NOT_FOUND.exception())));
     }
 
-    public void userList(RequestContext context, AuthUserListRequest request, StreamObserver<AuthUserListResponse> out) {
+    public void userList(RequestContext context, AuthUserListRequest request,
+            StreamObserver<AuthUserListResponse> out) {
         read(context, out, state -> answer(out,
                 AuthUserListResponse.newBuilder().addAllUsers(state.users().keySet()).build()));
     }
@@ -141,11 +148,13 @@ public final class AuthService {
         propose(context, InternalRaftRequest.newBuilder().setAuthUserRevokeRole(request), out);
     }
 
-    public void roleAdd(RequestContext context, AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> out) {
+    public void roleAdd(RequestContext context, AuthRoleAddRequest request,
+            StreamObserver<AuthRoleAddResponse> out) {
         propose(context, InternalRaftRequest.newBuilder().setAuthRoleAdd(request), out);
     }
 
-    public void roleGet(RequestContext context, AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> out) {
+    public void roleGet(RequestContext context, AuthRoleGetRequest request,
+            StreamObserver<AuthRoleGetResponse> out) {
         read(context, out, state -> {
             Role role = state.roles().get(request.getRole());
             if (role == null) {
@@ -159,7 +168,8 @@ public final class AuthService {
         });
     }
 
-    public void roleList(RequestContext context, AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> out) {
+    public void roleList(RequestContext context, AuthRoleListRequest request,
+            StreamObserver<AuthRoleListResponse> out) {
         read(context, out, state -> answer(out,
                 AuthRoleListResponse.newBuilder().addAllRoles(state.roles().keySet()).build()));
     }
@@ -174,9 +184,11 @@ public final class AuthService {
         propose(context, InternalRaftRequest.newBuilder().setAuthRoleGrantPermission(request), out);
     }
 
-    public void roleRevokePermission(RequestContext context, AuthRoleRevokePermissionRequest request,
+    public void roleRevokePermission(RequestContext context,
+            AuthRoleRevokePermissionRequest request,
             StreamObserver<AuthRoleRevokePermissionResponse> out) {
-        propose(context, InternalRaftRequest.newBuilder().setAuthRoleRevokePermission(request), out);
+        propose(context, InternalRaftRequest.newBuilder().setAuthRoleRevokePermission(request),
+                out);
     }
 
     private void hash(String password, StreamObserver<?> out, Consumer<String> then) {

@@ -47,7 +47,8 @@ public final class Authentication {
         this.tokens = tokens;
     }
 
-    void authenticate(RequestContext call, AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
+    void authenticate(RequestContext call, AuthenticateRequest request,
+            StreamObserver<AuthenticateResponse> out) {
         member.readIndex(call, () -> check(request, call, out, ATTEMPTS),
                 error -> out.onError(error.exception()));
     }

@@ -47,7 +47,8 @@ public final class ClusterService {
         this.leader = leader;
     }
 
-    public void memberList(RequestContext context, MemberListRequest request, StreamObserver<MemberListResponse> out) {
+    public void memberList(RequestContext context, MemberListRequest request,
+            StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
             member.readIndex(
                     context, Unexpected.guarded(() -> list(out), out),
@@ -69,7 +70,8 @@ public final class ClusterService {
         }
     }
 
-    public void memberAdd(RequestContext context, MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
+    public void memberAdd(RequestContext context, MemberAddRequest request,
+            StreamObserver<MemberAddResponse> out) {
         if (!KvService.passes(out, () -> PeerUrls.parse(request.getPeerURLsList()))) {
             return;
         }

@@ -45,13 +45,15 @@ public final class KvService {
         this.writes = new KvWrites(member, ranges, access);
     }
 
-    public void range(RequestContext context, RangeRequest request, StreamObserver<RangeResponse> out) {
+    public void range(RequestContext context, RangeRequest request,
+            StreamObserver<RangeResponse> out) {
         if (passes(out, () -> KvCheck.check(request))) {
             reads.range(request, call(context, out));
         }
     }
 
-    public void rangeStream(RequestContext context, RangeRequest request, StreamObserver<RangeStreamResponse> out) {
+    public void rangeStream(RequestContext context, RangeRequest request,
+            StreamObserver<RangeStreamResponse> out) {
         if (!passes(out, () -> KvCheck.check(request))) {
             return;
         }
@@ -71,7 +73,8 @@ public final class KvService {
         }
     }
 
-    public void deleteRange(RequestContext context, DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
+    public void deleteRange(RequestContext context, DeleteRangeRequest request,
+            StreamObserver<DeleteRangeResponse> out) {
         if (passes(out, () -> KvCheck.check(request))) {
             writes.delete(request, call(context, out));
         }
@@ -91,7 +94,8 @@ public final class KvService {
         }
     }
 
-    public void compact(RequestContext context, CompactionRequest request, StreamObserver<CompactionResponse> out) {
+    public void compact(RequestContext context, CompactionRequest request,
+            StreamObserver<CompactionResponse> out) {
         writes.compact(context, request, out);
     }
 

@@ -68,7 +68,8 @@ public final class LeaseService {
         this.ttlSecondsMin = (millis + 999) / 1_000;
     }
 
-    public void leaseGrant(RequestContext context, LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
+    public void leaseGrant(RequestContext context, LeaseGrantRequest request,
+            StreamObserver<LeaseGrantResponse> out) {
         if (!KvService.passes(out, () -> quota.check(Quota.LEASE_BYTES))) {
             return;
         }
@@ -81,13 +82,15 @@ public final class LeaseService {
                         .setHeader(member.header(revision)).build()));
     }
 
-    public void leaseRevoke(RequestContext context, LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
+    public void leaseRevoke(RequestContext context, LeaseRevokeRequest request,
+            StreamObserver<LeaseRevokeResponse> out) {
         revocations.revoke(ScheduledCall.of(member, context, out), request,
                 new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
 
-    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(RequestContext context, ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
+    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(RequestContext context,
+            ServerCallStreamObserver<LeaseKeepAliveResponse> out) {
         return new KeepAliveStream(member, leader, context.ticket(),
                 out);
     }
@@ -134,7 +137,8 @@ public final class LeaseService {
         return response.build();
     }
 
-    public void leaseLeases(RequestContext context, LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> out) {
+    public void leaseLeases(RequestContext context, LeaseLeasesRequest request,
+            StreamObserver<LeaseLeasesResponse> out) {
         new LeaseRead<>(ScheduledCall.of(member, context, out),
                 (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
                 this::leases).begin();

@@ -83,7 +83,8 @@ public final class MaintenanceService {
         defragmenter.allowCoreThreadTimeOut(true);
     }
 
-    public void status(RequestContext context, StatusRequest request, StreamObserver<StatusResponse> out) {
+    public void status(RequestContext context, StatusRequest request,
+            StreamObserver<StatusResponse> out) {
         RaftStatus status = member.status();
         long inUseBytes = member.store().dbSizeInUseBytes(); // Read first, so that it does not exceed the total size.
         StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -110,7 +111,8 @@ public final class MaintenanceService {
     }
 
     /** Frees the space of compacted revisions, and then answers. Other requests are served meanwhile. */
-    public void defragment(RequestContext context, DefragmentRequest request, StreamObserver<DefragmentResponse> out) {
+    public void defragment(RequestContext context, DefragmentRequest request,
+            StreamObserver<DefragmentResponse> out) {
         run(defragmenter, out, () -> {
             member.store().defragment();
             out.onNext(DefragmentResponse.getDefaultInstance());
@@ -118,8 +120,10 @@ public final class MaintenanceService {
         });
     }
 
-    public void hash(RequestContext context, HashRequest request, StreamObserver<HashResponse> out) {
-        ReaderTurn.ask(ScheduledCall.of(member, context, out), Lane.LONG_READS, reader -> hashAll(out));
+    public void hash(RequestContext context, HashRequest request,
+            StreamObserver<HashResponse> out) {
+        ReaderTurn.ask(ScheduledCall.of(member, context, out), Lane.LONG_READS,
+                reader -> hashAll(out));
     }
 
     private void hashAll(StreamObserver<HashResponse> out) {
@@ -146,11 +150,13 @@ public final class MaintenanceService {
     }
 
     /** The whole state, as a file for etcd's tools. */
-    public void snapshot(RequestContext context, SnapshotRequest request, ServerCallStreamObserver<SnapshotResponse> out) {
+    public void snapshot(RequestContext context, SnapshotRequest request,
+            ServerCallStreamObserver<SnapshotResponse> out) {
         snapshots.start(context, out);
     }
 
-    public void hashKV(RequestContext context, HashKVRequest request, StreamObserver<HashKVResponse> out) {
+    public void hashKV(RequestContext context, HashKVRequest request,
+            StreamObserver<HashKVResponse> out) {
         ScheduledCall<HashKVResponse> call = ScheduledCall.of(member, context, out);
         var ignored = hashes.apply(request.getRevision())
                 .orElseGet(() -> CompletableFuture.failedFuture(new NoSuchElementException()))
@@ -181,7 +187,8 @@ public final class MaintenanceService {
         out.onCompleted();
     }
 
-    public void alarm(RequestContext context, AlarmRequest request, StreamObserver<AlarmResponse> out) {
+    public void alarm(RequestContext context, AlarmRequest request,
+            StreamObserver<AlarmResponse> out) {
         member.propose(context,
                 InternalRaftRequest.newBuilder().setAlarm(request).build(),
                 new Unary<>(out, (applied, revision) -> {
@@ -194,7 +201,8 @@ public final class MaintenanceService {
      * Refuses every downgrade, as etcd refuses invalid ones: no older version of this server can read the data, so no target is valid. As
      * in etcd, the client may cancel a downgrade that never began.
      */
-    public void downgrade(RequestContext context, DowngradeRequest request, StreamObserver<DowngradeResponse> out) {
+    public void downgrade(RequestContext context, DowngradeRequest request,
+            StreamObserver<DowngradeResponse> out) {
         if (request.getAction() == DowngradeAction.CANCEL) {
             out.onNext(DowngradeResponse.newBuilder()
                     .setHeader(member.header(member.store().revision())).setVersion(Versions.API)
@@ -207,7 +215,8 @@ public final class MaintenanceService {
                 : EtcdError.WRONG_DOWNGRADE_FORMAT).exception());
     }
 
-    public void moveLeader(RequestContext context, MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> out) {
+    public void moveLeader(RequestContext context, MoveLeaderRequest request,
+            StreamObserver<MoveLeaderResponse> out) {
         RaftStatus status = member.status();
         if (!status.isLeader()) {
             out.onError(EtcdError.NOT_LEADER.exception());

@@ -56,7 +56,8 @@ public final class SpaceService implements AutoCloseable {
     }
 
     /** Answers a call. Does not block. */
-    public void answer(RequestContext context, SpaceRequest request, StreamObserver<SpaceResponse> out) {
+    public void answer(RequestContext context, SpaceRequest request,
+            StreamObserver<SpaceResponse> out) {
         if (request.getScan() == 0) {
             scans.begin(request.getPrefix()).ifPresentOrElse(
                     id -> send(SpaceResponse.newBuilder().setScan(id).build(), out),

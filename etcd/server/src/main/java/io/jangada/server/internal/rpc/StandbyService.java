@@ -59,7 +59,8 @@ public final class StandbyService {
                 .build();
     }
 
-    public void change(RequestContext context, StandbyChange change, StreamObserver<StandbyState> out) {
+    public void change(RequestContext context, StandbyChange change,
+            StreamObserver<StandbyState> out) {
         if (exceedsQuota(change)) {
             out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
             return;

@@ -76,7 +76,8 @@ final class Line {
     Claim lastOfLongest() {
         var connections = Collections.max(waiting.values(), Comparator
                 .comparingInt(client -> client.values().stream().mapToInt(Set::size).sum()));
-        return Collections.max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
+        return Collections
+                .max(connections.sequencedValues().reversed(), Comparator.comparingInt(Set::size))
                 .last();
     }
 

@@ -21,7 +21,8 @@ final class Victims {
         Client.Connection connection = heaviest(client.connections.values(),
                 one -> one.used[index]);
         return connection.calls.toList().stream().filter(call -> call.used[index] > 0)
-                .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList().reversed();
+                .sorted(Comparator.comparingLong(call -> call.used[index] / STEP_BYTES)).toList()
+                .reversed();
     }
 
     private static <T> T heaviest(Collection<T> oldestFirst, ToLongFunction<T> bytes) {

@@ -82,7 +82,8 @@ public final class HttpSite implements AutoCloseable {
         probes.putAll(new ChecksEndpoint("livez", member, List.of(MemberCheck.SERIALIZABLE_READ),
                 metrics::checked).paths());
         probes.putAll(
-                new ChecksEndpoint("readyz", member, List.of(MemberCheck.values()), metrics::checked)
+                new ChecksEndpoint("readyz", member, List.of(MemberCheck.values()),
+                        metrics::checked)
                         .paths());
         return probes;
     }

@@ -20,12 +20,14 @@ import java.util.function.Consumer;
 public record ScheduledCall<T>(LocalMember member, RequestContext context, Executor loop,
         StreamObserver<T> out) {
     /** The call that {@code out} answers. It continues on the server loop. */
-    public static <T> ScheduledCall<T> of(LocalMember member, RequestContext context, StreamObserver<T> out) {
+    public static <T> ScheduledCall<T> of(LocalMember member, RequestContext context,
+            StreamObserver<T> out) {
         return new ScheduledCall<>(member, context, member.loop(), out);
     }
 
     /** The same, but the call continues on the loop that has received it, if that loop is among {@code loops}. */
-    public static <T> ScheduledCall<T> of(LocalMember member, Iterable<EventExecutor> loops, RequestContext context, StreamObserver<T> out) {
+    public static <T> ScheduledCall<T> of(LocalMember member, Iterable<EventExecutor> loops,
+            RequestContext context, StreamObserver<T> out) {
         for (EventExecutor loop : loops) {
             if (loop.inEventLoop()) {
                 return new ScheduledCall<>(member, context, loop, out);

@@ -46,7 +46,8 @@ public final class WatchService {
         }, member.config().watchProgressNotifyInterval().toNanos());
     }
 
-    public StreamObserver<WatchRequest> watch(RequestContext context, ServerCallStreamObserver<WatchResponse> out) {
+    public StreamObserver<WatchRequest> watch(RequestContext context,
+            ServerCallStreamObserver<WatchResponse> out) {
         WatchStream stream = new WatchStream(member, hub, loop,
                 out, access, streams, messages, context);
         return stream.requests();

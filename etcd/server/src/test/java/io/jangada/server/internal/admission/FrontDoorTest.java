@@ -95,7 +95,8 @@ class FrontDoorTest {
 
     @Test
     void clientVersionMustBeText() {
-        assertServed(call(KVGrpc.getPutMethod(), READ, version((byte) '3', (byte) '.', (byte) '7')));
+        assertServed(
+                call(KVGrpc.getPutMethod(), READ, version((byte) '3', (byte) '.', (byte) '7')));
 
         var garbled = call(KVGrpc.getPutMethod(), READ, version((byte) '3', (byte) 0xff));
 
@@ -215,7 +216,8 @@ class FrontDoorTest {
         Metadata needsNone = new Metadata();
         needsNone.put(key("hasleader"), "false");
         var calls = List.of(call(LockGrpc.getLockMethod(), "hasleader"),
-                call(WatchGrpc.getWatchMethod()), call(WatchGrpc.getWatchMethod(), READ, needsNone));
+                call(WatchGrpc.getWatchMethod()),
+                call(WatchGrpc.getWatchMethod(), READ, needsNone));
 
         member.hasLeader = false;
         loops.runFor(Duration.ofSeconds(10));

@@ -91,7 +91,8 @@ final class PasswordsTest {
         }
         ByteString stored = ByteString.copyFromUtf8(hash);
         assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {}, () -> {})).isFalse();
-        assertThat(passwords.check("other", HERE, "secret", stored, ignored -> {}, () -> {})).isTrue();
+        assertThat(passwords.check("other", HERE, "secret", stored, ignored -> {}, () -> {}))
+                .isTrue();
         assertThat(passwords.check("u", THERE, "secret", stored, ignored -> {}, () -> {})).isTrue();
         nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1) / Passwords.CHECKS_PER_SECOND);
         assertThat(check("secret", hash)).isTrue();
@@ -141,7 +142,8 @@ final class PasswordsTest {
             waiting++;
         }
         for (int i = 0; i < Passwords.CHECKS_AT_ONCE; i++) {
-            assertThat(passwords.check("u", HERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
+            assertThat(
+                    passwords.check("u", HERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
                     .isFalse();
         }
         go.complete(null);
@@ -159,7 +161,8 @@ final class PasswordsTest {
         }
         assertThat(taken).isBetween(Passwords.WAITING_OF_ONE_MAX,
                 2 * Passwords.WAITING_OF_ONE_MAX - 1);
-        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {})).isTrue();
+        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
+                .isTrue();
         go.complete(null);
     }
 

@@ -82,7 +82,8 @@ class ClusterChangesTest {
                 .build();
 
         make(new LocalMember(config, 1, 1, leader.store(), leader.node(), virtual.loop(),
-                virtual.loops().clock(), virtual.loops().background(), virtual.loops().background()),
+                virtual.loops().clock(), virtual.loops().background(),
+                virtual.loops().background()),
                 new ClusterChange.Remove(ADDED));
         runForSeconds(1);
 

@@ -25,7 +25,8 @@ import org.slf4j.helpers.SubstituteLogger;
 class LoadHistoryTest {
     private long nanos = -TimeUnit.DAYS.toNanos(1);
     private final Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(),
-            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 1, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
+            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 1, Map.of(),
+                    ClientLimits.DEFAULT.warningRequestDuration())),
             () -> nanos);
     private final RecentClients clients = new RecentClients(scheduler::clients, () -> nanos);
     private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class RecentClientsTest {
     private long nanos = -TimeUnit.DAYS.toNanos(1);
     private final Scheduler scheduler = new Scheduler(new Capacities(Sizes.ofProcess(),
-            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
+            new ClientLimits(1 << 20, 1 << 20, 1 << 20, Duration.ZERO, 0, 0, Map.of(),
+                    ClientLimits.DEFAULT.warningRequestDuration())),
             () -> nanos);
     private final RecentClients clients = new RecentClients(scheduler::clients, () -> nanos);
 

@@ -54,7 +54,8 @@ final class ScheduledMember {
     final QueueAccess queues;
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
+                    new ClientLimits(1, 10_000, 16 << 20, Duration.ZERO, 0, 0, Map.of(),
+                            ClientLimits.DEFAULT.warningRequestDuration())),
             virtual.loops().clock()::nanos);
 
     /** The first of {@code members}; the others do not run. */

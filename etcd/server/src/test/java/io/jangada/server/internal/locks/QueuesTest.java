@@ -112,7 +112,8 @@ class QueuesTest {
 
     private StreamClient<LockResponse> lock(long lease) {
         StreamClient<LockResponse> client = new StreamClient<>();
-        new LockService(queues).lock(client.context(), LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
+        new LockService(queues).lock(client.context(),
+                LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
                 client);
         run();
         return client;
@@ -120,8 +121,10 @@ class QueuesTest {
 
     private StreamClient<CampaignResponse> campaign(long lease, String value) {
         StreamClient<CampaignResponse> client = new StreamClient<>();
-        new ElectionService(queues).campaign(client.context(), CampaignRequest.newBuilder().setName(NAME)
-                .setLease(lease).setValue(ByteString.copyFromUtf8(value)).build(), client);
+        new ElectionService(queues).campaign(client.context(),
+                CampaignRequest.newBuilder().setName(NAME)
+                        .setLease(lease).setValue(ByteString.copyFromUtf8(value)).build(),
+                client);
         run();
         return client;
     }
@@ -135,7 +138,8 @@ class QueuesTest {
         drain.close();
 
         var again = new StreamClient<LockResponse>(RequestContext.NONE.withDrain(drain));
-        new LockService(queues).lock(again.context(), LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
+        new LockService(queues).lock(again.context(),
+                LockRequest.newBuilder().setName(NAME).setLease(lease).build(),
                 again);
         run();
 
@@ -180,7 +184,8 @@ class QueuesTest {
                     public void compacted(long compactRevision) {}
                 });
         StreamClient<LeaderResponse> observer = new StreamClient<>();
-        new ElectionService(queues).observe(observer.context(), LeaderRequest.newBuilder().setName(NAME).build(),
+        new ElectionService(queues).observe(observer.context(),
+                LeaderRequest.newBuilder().setName(NAME).build(),
                 observer);
         run();
         delete(key);

@@ -47,22 +47,23 @@ class DefragmentLimitTest {
 
     private CompletableFuture<Status> defragment(MaintenanceService service) {
         CompletableFuture<Status> status = new CompletableFuture<>();
-        service.defragment(RequestContext.NONE, DefragmentRequest.getDefaultInstance(), new StreamObserver<>() {
-            @Override
-            public void onNext(DefragmentResponse response) {
-                mayEnd.join(); // Holds the thread that defragments.
-            }
+        service.defragment(RequestContext.NONE, DefragmentRequest.getDefaultInstance(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(DefragmentResponse response) {
+                        mayEnd.join(); // Holds the thread that defragments.
+                    }
 
-            @Override
-            public void onError(Throwable failure) {
-                status.complete(Status.fromThrowable(failure));
-            }
+                    @Override
+                    public void onError(Throwable failure) {
+                        status.complete(Status.fromThrowable(failure));
+                    }
 
-            @Override
-            public void onCompleted() {
-                status.complete(Status.OK);
-            }
-        });
+                    @Override
+                    public void onCompleted() {
+                        status.complete(Status.OK);
+                    }
+                });
         return status;
     }
 }

@@ -106,7 +106,8 @@ class FailedReadTest {
     void rangeOfOneKeyFailsWithAnError() {
         KvService kv = kv();
         store.close();
-        kv.range(RequestContext.NONE, RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build(), client());
+        kv.range(RequestContext.NONE,
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build(), client());
         assertTold();
     }
 
@@ -124,8 +125,10 @@ class FailedReadTest {
     void deletionFailsWithAnErrorIfItsRangeCannotBeRead() {
         KvService kv = kv();
         store.close();
-        kv.deleteRange(RequestContext.NONE, DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))
-                .setRangeEnd(ByteString.copyFromUtf8("b")).build(), client());
+        kv.deleteRange(RequestContext.NONE,
+                DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))
+                        .setRangeEnd(ByteString.copyFromUtf8("b")).build(),
+                client());
         assertTold();
     }
 
@@ -141,7 +144,8 @@ class FailedReadTest {
     void listOfALeasesKeysFailsWithAnError() {
         LeaseService leases = lease();
         store.close();
-        leases.leaseTimeToLive(RequestContext.NONE, LeaseTimeToLiveRequest.newBuilder().setKeys(true).build(), client());
+        leases.leaseTimeToLive(RequestContext.NONE,
+                LeaseTimeToLiveRequest.newBuilder().setKeys(true).build(), client());
         assertTold();
     }
 }

@@ -37,7 +37,8 @@ class LaggingAdmissionTest {
         one.apply(AppliedLog.put("k2", 1, 0));
         StreamClient<DeleteRangeResponse> client = new StreamClient<>();
 
-        readingAtOnce(one).deleteRange(client.context(), AppliedLog.deletion().getDeleteRange(), client);
+        readingAtOnce(one).deleteRange(client.context(), AppliedLog.deletion().getDeleteRange(),
+                client);
         ApplyBatch missed = one.store.beginBatch();
         WriteTxn txn = missed.begin();
         txn.deleteRange(new KeyRange(ByteString.copyFromUtf8("k1"), ByteString.EMPTY), Content.KEYS,

@@ -89,7 +89,8 @@ class LeaseTurnsTest {
     }
 
     private List<LeaseTimeToLiveResponse> keysOf(long lease) {
-        return call(ticket("reader"), out -> service.leaseTimeToLive(out.context(), LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), out));
+        return call(ticket("reader"), out -> service.leaseTimeToLive(out.context(),
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), out));
     }
 
     private Ticket fill(Lane lane) {
@@ -108,7 +109,8 @@ class LeaseTurnsTest {
     void longListsWaitForMemoryAndShortOnesPass() {
         Ticket frozen = fill(Lane.LARGE_RESPONSES);
         List<LeaseLeasesResponse> leases = call(ticket("reader"),
-                out -> service.leaseLeases(out.context(), LeaseLeasesRequest.getDefaultInstance(), out));
+                out -> service.leaseLeases(out.context(), LeaseLeasesRequest.getDefaultInstance(),
+                        out));
         var many = keysOf(1);
         var few = keysOf(2);
         one.settle();

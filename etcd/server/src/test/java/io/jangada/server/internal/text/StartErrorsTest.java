@@ -44,6 +44,7 @@ class StartErrorsTest {
     void changedClassIsBlamedOnALibraryWithoutItsBytecode() {
         assertThat(StartErrors.because(new VerifyError(
                 "Bad return type\nType 'com/google/protobuf/MapField'\nBytecode: 1bab")))
-                .hasMessageContainingAll("too old", "Bad return type").hasMessageNotContaining("1bab");
+                .hasMessageContainingAll("too old", "Bad return type")
+                .hasMessageNotContaining("1bab");
     }
 }

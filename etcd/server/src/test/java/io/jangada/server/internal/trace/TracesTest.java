@@ -69,7 +69,8 @@ class TracesTest {
 
     @Test
     void tracesAreJsonObjects() {
-        assertThat(KeptTrace.json(List.of(kept(1)), _ -> true)).isEqualTo("[{\"id\":\"" + "0".repeat(31)
+        assertThat(KeptTrace.json(List.of(kept(1)), _ -> true)).isEqualTo("[{\"id\":\""
+                + "0".repeat(31)
                 + "1\",\"request\":\"Put\",\"content\":\"key:\\\"a\\\"\",\"user\":\"\","
                 + "\"member\":\"default\",\"begun\":\"2026-01-31T12:00:00Z\",\"tookNanos\":7,"
                 + "\"steps\":[{\"name\":\"received\",\"member\":\"default\",\"thread\":\"t\","

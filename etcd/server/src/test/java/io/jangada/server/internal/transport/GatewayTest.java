@@ -75,7 +75,8 @@ class GatewayTest {
 
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1), ClientLimits.DEFAULT.warningRequestDuration())),
+                    new ClientLimits(100, 100, 16 << 20, STALL, 0, 0, Map.of("DeleteRange", 1),
+                            ClientLimits.DEFAULT.warningRequestDuration())),
             () -> 0);
     private final Ticket other = scheduler.openCall(new ClientName(ClientName.Kind.USER, "other"),
             this, () -> {});
@@ -474,7 +475,8 @@ class GatewayTest {
             puts.remove().onCompleted();
         }
 
-        void range(RequestContext context, RangeRequest request, StreamObserver<RangeResponse> out) {
+        void range(RequestContext context, RangeRequest request,
+                StreamObserver<RangeResponse> out) {
             if (isLong) {
                 Objects.requireNonNull(context.transport()).replaceMessage(this);
             }

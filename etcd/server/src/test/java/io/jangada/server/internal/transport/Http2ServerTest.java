@@ -107,7 +107,8 @@ class Http2ServerTest {
                                         ? MethodType.BIDI_STREAMING
                                         : MethodType.UNARY)
                                 .build(),
-                        (Handler<BytesValue, BytesValue>) (request, call, _) -> serve(request, call));
+                        (Handler<BytesValue, BytesValue>) (request, call, _) -> serve(request,
+                                call));
             }
         }, Services.UNTRACED);
         server.freezeTime();
@@ -617,7 +618,8 @@ class Http2ServerTest {
         exchange();
     }
 
-    private ServerCall.Listener<BytesValue> serve(RequestContext request, ServerCall<BytesValue, BytesValue> call) {
+    private ServerCall.Listener<BytesValue> serve(RequestContext request,
+            ServerCall<BytesValue, BytesValue> call) {
         calls.add(new Served(call, request));
         call.request(wanted);
         return new ServerCall.Listener<>() {

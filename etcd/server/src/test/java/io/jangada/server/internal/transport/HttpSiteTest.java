@@ -358,7 +358,8 @@ class HttpSiteTest {
     @Test
     void gatewayCanBeDisabled() throws Exception {
         int port = start(
-                new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("*"), false, false, ConsoleMode.READ_ONLY));
+                new HttpConfig(List.of(), List.of(), Set.of("*"), Set.of("*"), false, false,
+                        ConsoleMode.READ_ONLY));
         assertThat(post(port, "/v3/kv/put", "{\"key\":\"aw==\"}").body())
                 .isEqualTo("404 page not found\n");
         assertThat(get(port, "/health").headers().firstValue("access-control-allow-origin"))

@@ -56,7 +56,8 @@ class EventTurnsTest {
     private final MvccStore store = MvccStore.open(new MemoryBackend());
     private final Scheduler scheduler = new Scheduler(
             new Capacities(new Sizes(192 << 20, 64 << 20, 2),
-                    new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of(), ClientLimits.DEFAULT.warningRequestDuration())),
+                    new ClientLimits(100, 100, 4 << 20, Duration.ofMinutes(1), 0, 0, Map.of(),
+                            ClientLimits.DEFAULT.warningRequestDuration())),
             () -> 0);
     private final WatchStreams streams = new WatchStreams();
     private final EventMessages messages = new EventMessages();

@@ -51,8 +51,9 @@ class WatchStreamTest {
         LocalMember member = virtual.start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}, auth));
         EventLoop loop = virtual.loop();
-        AccessControl access = new AccessControl(auth, store, new SimpleTokens(Duration.ofMinutes(1),
-                () -> 0, () -> 0, new SplittableRandom(1)),
+        AccessControl access = new AccessControl(auth, store,
+                new SimpleTokens(Duration.ofMinutes(1),
+                        () -> 0, () -> 0, new SplittableRandom(1)),
                 (caughtUp, failed) -> caughtUp.run());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
                 client, access, streams, new EventMessages(), client.context())
