@@ -29,7 +29,7 @@ final class SharedJavac {
     /** Writes its process ID, its port, the secret and its JDK into the file {@code arguments[0]}, and serves until Maven exits. */
     public static void main(String[] arguments) throws IOException {
         // Maven stops this process itself, unless it is killed.
-        var ignored = ProcessHandle.current().parent().orElseThrow().onExit()
+        var _ = ProcessHandle.current().parent().orElseThrow().onExit()
                 .thenRun(() -> System.exit(0));
         String secret = UUID.randomUUID().toString();
         try (var port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {

@@ -95,7 +95,7 @@ public final class BoltReader {
      *     before
      */
     public void read(BoltVisitor visitor) throws IOException {
-        read(name -> true, visitor);
+        read(_ -> true, visitor);
     }
 
     /**

@@ -65,7 +65,7 @@ class BoltDamageTest {
             file.write(ByteBuffer.wrap(noise), at);
             try {
                 BoltFile.read(file);
-            } catch (BoltDamagedException damaged) {
+            } catch (BoltDamagedException _) {
                 refused++;
             }
             file.write(before.flip(), at);

@@ -129,8 +129,8 @@ public final class Main {
     private static CommandLine configured(CommandLine line) {
         line.setDefaultValueProvider(new EnvironmentDefaults(System.getenv()));
         line.setExecutionExceptionHandler(
-                (failure, failed, ignored) -> Failures.report(failure, failed.getCommandSpec()));
-        line.setParameterExceptionHandler((failure, ignored) -> Failures.report(failure));
+                (failure, failed, _) -> Failures.report(failure, failed.getCommandSpec()));
+        line.setParameterExceptionHandler((failure, _) -> Failures.report(failure));
         line.setOverwrittenOptionsAllowed(true);
         line.setUsageHelpWidth(110);
         line.setExpandAtFiles(false); // A value may begin with an at sign.

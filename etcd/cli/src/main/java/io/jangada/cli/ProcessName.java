@@ -20,7 +20,7 @@ final class ProcessName {
         }
         try {
             Files.writeString(Path.of("/proc/self/comm"), name);
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // A sandbox may forbid this. The member works under any name.
         }
     }

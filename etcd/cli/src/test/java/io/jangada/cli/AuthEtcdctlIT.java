@@ -78,7 +78,7 @@ class AuthEtcdctlIT {
         says("Roles: r", "", "user", "get", "alice");
         says("Authentication Enabled", "", "auth", "enable");
         // A member that lags would still answer some calls without a user. A linearizable read makes it catch up.
-        cluster.members().forEach(ignored -> fails(NOBODY, "", "get", "k/1"));
+        cluster.members().forEach(_ -> fails(NOBODY, "", "get", "k/1"));
     }
 
     @Test

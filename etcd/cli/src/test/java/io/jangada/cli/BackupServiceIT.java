@@ -104,7 +104,7 @@ class BackupServiceIT {
             client.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"
                     .getBytes(StandardCharsets.UTF_8));
             return client.getInputStream().read() < 0 ? 0 : 1 + answeredOf(count - 1, port);
-        } catch (SocketException reset) {
+        } catch (SocketException _) {
             return 0;
         }
     }

@@ -84,7 +84,7 @@ final class BareConnection implements AutoCloseable {
             byte[] encoded = request.toByteArray();
             ByteBuf body = Unpooled.buffer(PREFIX_BYTES + encoded.length).writeByte(0)
                     .writeInt(encoded.length).writeBytes(encoded);
-            var ignored = List.of(
+            var _ = List.of(
                     channel.write(new DefaultHttp2HeadersFrame(headers, false).stream(stream)),
                     channel.writeAndFlush(new DefaultHttp2DataFrame(body, true).stream(stream)));
         });
@@ -104,7 +104,7 @@ final class BareConnection implements AutoCloseable {
                         if (answer != null) {
                             answer.part(data.content());
                         }
-                        var ignored = context.write(
+                        var _ = context.write(
                                 new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes())
                                         .stream(data.stream()));
                     }
@@ -147,6 +147,6 @@ final class BareConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        var ignored = channel.close();
+        var _ = channel.close();
     }
 }

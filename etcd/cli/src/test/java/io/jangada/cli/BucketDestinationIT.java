@@ -174,7 +174,7 @@ class BucketDestinationIT extends DestinationContract {
 
     private void awaitRevision(long revision) {
         try (Destination destination = open()) {
-            ChainFiles files = new ChainFiles(destination, new Progress(ignored -> {}));
+            ChainFiles files = new ChainFiles(destination, new Progress(_ -> {}));
             Polling.until(() -> "revision " + revision + " in " + url, Polling.PATIENCE, () -> {
                 try {
                     return files.chain(1, 0).last().orElseThrow().header()

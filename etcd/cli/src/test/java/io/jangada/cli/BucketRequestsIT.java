@@ -143,10 +143,10 @@ class BucketRequestsIT {
 
     @Test
     void serverThatNeitherReadsNorAnswersFailsTheCall() {
-        server.createContext("/", ignored -> {});
+        server.createContext("/", _ -> {});
         try (Destination destination = new S3Destination(S3Address.parse(URL),
                 new S3Settings(endpoint, "", "", "", Map.of(), Duration.ofMillis(50)),
-                S3Encryption.BUCKET_DEFAULT, ignored -> {})) {
+                S3Encryption.BUCKET_DEFAULT, _ -> {})) {
             assertThatThrownBy(destination::folders).isExactlyInstanceOf(IOException.class)
                     .hasMessageContaining("stalled");
             assertThatThrownBy(

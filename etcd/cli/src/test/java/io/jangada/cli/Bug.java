@@ -18,7 +18,7 @@ final class Bug {
     /** {@code real}, except that its method {@code name} throws. */
     static <T> T in(Class<T> type, T real, String name) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (method.getName().equals(name)) {
                         throw new IllegalStateException("a planted bug");
                     }

@@ -151,7 +151,7 @@ class DemoConsoleIT {
                     .isEqualTo("off");
 
             demo.act(victim, "freeze");
-            assertThatThrownBy(() -> events.lines().forEach(ignored -> {}))
+            assertThatThrownBy(() -> events.lines().forEach(_ -> {}))
                     .hasCauseInstanceOf(IOException.class);
         }
         showsAnotherThan(victim);

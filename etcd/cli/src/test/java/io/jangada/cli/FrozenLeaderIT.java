@@ -75,7 +75,7 @@ class FrozenLeaderIT {
             RangeResponse response = member.kv(10_000)
                     .range(RangeRequest.newBuilder().setKey(KEY).build());
             return response.getKvs(0).getValue().toStringUtf8();
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             return "refused";
         }
     }
@@ -87,7 +87,7 @@ class FrozenLeaderIT {
         Cluster.await("a put", 120, () -> {
             try {
                 return member.kv(60_000).put(request).getHeader().getRevision() > 0;
-            } catch (StatusRuntimeException noLeader) {
+            } catch (StatusRuntimeException _) {
                 return false;
             }
         });

@@ -44,7 +44,7 @@ final class HeardEvents {
     void open(long revision, boolean reading) {
         reads = reading;
         lastRevision = revision;
-        var ignored = WatchGrpc.newStub(channel).watch(new Responses());
+        var _ = WatchGrpc.newStub(channel).watch(new Responses());
     }
 
     /** Reads all events from now on. */

@@ -65,7 +65,7 @@ class IdleClientsIT {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\nHost: x\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII));
             return socket.getInputStream().read() == 'H';
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -37,7 +37,7 @@ final class IdleTime {
                 }
             }
             return true;
-        } catch (IOException | UncheckedIOException threadHasEnded) {
+        } catch (IOException | UncheckedIOException _) {
             return false;
         }
     }

@@ -42,7 +42,7 @@ final class LowPriority implements ThreadFactory {
             }
         } catch (IOException e) {
             System.out.println("scale: the load has no low priority: " + e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

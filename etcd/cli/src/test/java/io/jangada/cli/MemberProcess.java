@@ -193,7 +193,7 @@ final class MemberProcess implements AutoCloseable {
             return isFrozen
                     ? Optional.empty()
                     : Optional.of(maintenance().status(StatusRequest.getDefaultInstance()));
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             channel.resetConnectBackoff(); // Else the next calls would fail for seconds, even if the member serves.
             return Optional.empty();
         }

@@ -243,7 +243,7 @@ final class MixedCluster {
             } finally {
                 call.disconnect();
             }
-        } catch (IOException ignored) { // The member does not listen yet.
+        } catch (IOException _) { // The member does not listen yet.
             return false;
         }
     }

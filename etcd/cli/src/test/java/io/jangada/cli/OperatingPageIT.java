@@ -494,7 +494,7 @@ class OperatingPageIT {
         Cluster.await("a put", 120, () -> {
             try {
                 return machine.kv().put(put(key)).hasHeader();
-            } catch (StatusRuntimeException noLeader) {
+            } catch (StatusRuntimeException _) {
                 return false;
             }
         });

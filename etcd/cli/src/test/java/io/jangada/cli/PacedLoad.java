@@ -48,7 +48,7 @@ final class PacedLoad implements AutoCloseable {
                 try {
                     send(write, member);
                     acknowledgedCount.incrementAndGet();
-                } catch (StatusRuntimeException ignored) {
+                } catch (StatusRuntimeException _) {
                     // The outcome may be unknown, so the ledger expects nothing of this key.
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());

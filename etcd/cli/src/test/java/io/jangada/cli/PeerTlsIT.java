@@ -290,7 +290,7 @@ class PeerTlsIT {
         }
 
         void put() {
-            var ignored = KVGrpc.newBlockingStub(channel).withWaitForReady()
+            var _ = KVGrpc.newBlockingStub(channel).withWaitForReady()
                     .withDeadlineAfter(1, TimeUnit.MINUTES)
                     .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
         }

@@ -47,12 +47,12 @@ final class ResumingWatcher implements AutoCloseable {
             for (int turn = 0;; turn++) {
                 try {
                     watch(members.get(turn % members.size()));
-                } catch (StatusException | StatusRuntimeException ignored) {
+                } catch (StatusException | StatusRuntimeException _) {
                     // The member stops, or has not started yet.
                 }
                 Thread.sleep(PAUSE);
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             // The test has closed the watcher.
         }
     }

@@ -71,7 +71,7 @@ class RowsOfDisksIT {
                     .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                             .setValue(ByteString.copyFromUtf8(value)).build())
                     .hasHeader();
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             return false;
         }
     }

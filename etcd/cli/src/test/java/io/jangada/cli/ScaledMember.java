@@ -250,6 +250,6 @@ final class ScaledMember implements AutoCloseable {
         loading.shutdownNow();
         measuring.shutdownNow();
         cluster.close();
-        var ignored = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -90,7 +90,7 @@ final class SeaweedFs implements AutoCloseable {
             admin.putObject(request -> request.bucket(BUCKET).key("ready"),
                     RequestBody.fromString("yes"));
             return true;
-        } catch (SdkException ignored) {
+        } catch (SdkException _) {
             return false;
         }
     }

@@ -160,7 +160,7 @@ class StopIT {
         Cluster.await("an answer to the put", 120, () -> {
             try {
                 return cluster.members().getLast().kv(60_000).txn(txn.build()).hasHeader();
-            } catch (StatusRuntimeException ignored) {
+            } catch (StatusRuntimeException _) {
                 return false;
             }
         });

@@ -54,6 +54,6 @@ final class TestAws implements BeforeEachCallback, AfterEachCallback {
     static Destination open(String url, String endpoint, Map<String, String> variables) {
         return new S3Destination(S3Address.parse(url),
                 new S3Settings(endpoint, "", "", "", variables, Polling.PATIENCE),
-                S3Encryption.BUCKET_DEFAULT, ignored -> {});
+                S3Encryption.BUCKET_DEFAULT, _ -> {});
     }
 }

@@ -148,7 +148,7 @@ class TracingIT {
                 EtcdClient etcd = new EtcdClient(List.of(cluster.endpoints()), 60_000)) {
             etcd.kv().put(PUT);
             var kv = KVGrpc.newFutureStub(etcd.channel());
-            for (var answer : IntStream.range(0, 500).mapToObj(ignored -> kv.put(PUT)).toList()) {
+            for (var answer : IntStream.range(0, 500).mapToObj(_ -> kv.put(PUT)).toList()) {
                 answer.get();
             }
             assertThat(await("etcdserverpb.KV/Put", 501)).map(span -> span.getEventsCount() > 0)

@@ -111,7 +111,7 @@ final class Transcript {
             if (text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\t')) {
                 return text;
             }
-        } catch (CharacterCodingException ignored) {
+        } catch (CharacterCodingException _) {
             // The output is not text; it is printed in hexadecimal below.
         }
         return "#" + HexFormat.of().formatHex(out.toByteArray());

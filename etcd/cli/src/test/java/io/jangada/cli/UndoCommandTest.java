@@ -316,7 +316,7 @@ class UndoCommandTest {
         scene.fill(2, "old");
         String at = "--at=" + scene.deleteAll();
         scene.putAndDelete("/a/0");
-        MeddlingProxy proxy = keep(new MeddlingProxy(endpoint(scene), ignored -> {}));
+        MeddlingProxy proxy = keep(new MeddlingProxy(endpoint(scene), _ -> {}));
         proxy.dropProgressRequests();
         UndoScene proxied = keep(new UndoScene(proxy.endpoint()));
 

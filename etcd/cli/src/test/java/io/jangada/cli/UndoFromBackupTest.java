@@ -199,13 +199,13 @@ class UndoFromBackupTest {
         try (Destination destination = new DirectoryDestination(dest);
                 EtcdClient client = scene.client.of(scene.client.endpoints());
                 ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            ChainFiles files = new ChainFiles(destination, new Progress(ignored -> {}));
+            ChainFiles files = new ChainFiles(destination, new Progress(_ -> {}));
             Backup backup = new Backup(client, files,
                     new BackupSettings(Duration.ofSeconds(1), Duration.ofDays(1),
                             Duration.ofDays(7), tempDir, InstantSource.system()));
             Future<?> running = thread.submit(backup::run);
             try {
-                BackupHeader first = awaitEnd(files, end -> true);
+                BackupHeader first = awaitEnd(files, _ -> true);
                 awaitEnd(files, end -> end.getTimeMillis() > first.getTimeMillis());
                 writes.run();
                 long last = scene.revision();

@@ -29,7 +29,7 @@ class WalLimitIT {
                     .setValue(ByteString.copyFrom(new byte[1 << 20])).build();
 
             for (int i = 0; i < 10; i++) {
-                var ignored = member.kv(60_000).put(put);
+                var _ = member.kv(60_000).put(put);
             }
 
             Cluster.await("the first file is gone", 120, () -> Files.notExists(first));

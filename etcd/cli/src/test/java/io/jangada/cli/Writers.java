@@ -52,7 +52,7 @@ final class Writers implements AutoCloseable {
                         .setValue(ByteString.copyFromUtf8(Long.toString(n)))
                         .build());
                 acknowledged.put(key, Long.toString(n));
-            } catch (StatusRuntimeException ignored) {
+            } catch (StatusRuntimeException _) {
                 /* The put was refused, or its outcome is unknown, so it does not count as acknowledged. Continue with another member and
                  * another key. */
                 failures.incrementAndGet();
@@ -85,7 +85,7 @@ final class Writers implements AutoCloseable {
             if (threads.awaitTermination(120, TimeUnit.SECONDS)) {
                 return;
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         throw new IllegalStateException("writers do not end");

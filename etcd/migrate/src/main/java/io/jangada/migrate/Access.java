@@ -142,7 +142,7 @@ record Access(Move move) {
         try {
             move.source().connect();
             return move.source().followed() != 0;
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             return false; // A silent source decides no switch.
         }
     }

@@ -152,8 +152,8 @@ final class Attempt {
 
     private void compareRest(Target target, Leases leases) {
         // The second round confirms the first. "migrate follow" may change a lease between them.
-        Optional<String> difference = leases.copy().flatMap(first -> leases.copy())
-                .flatMap(second -> leases.copy());
+        Optional<String> difference = leases.copy().flatMap(_ -> leases.copy())
+                .flatMap(_ -> leases.copy());
         if (difference.isPresent()) {
             throw Calls.notYet(difference.get() + (move.target().isJangada()
                     ? ""

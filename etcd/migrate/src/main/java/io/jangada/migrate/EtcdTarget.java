@@ -113,7 +113,7 @@ final class EtcdTarget implements Target {
                     .flatMap(before -> Calls
                             .unless(Status.Code.OUT_OF_RANGE, () -> side.range(before)).stream())
                     .anyMatch(before -> before.getCount() > 0);
-        } catch (NeedsSnapshot ignored) {
+        } catch (NeedsSnapshot _) {
             return true; // The source has compacted again.
         }
     }

@@ -84,7 +84,7 @@ final class EtcdUsers {
     static <A> A call(Side side, Function<AuthBlockingStub, A> call) {
         try {
             return call.apply(side.auth());
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             side.logIn();
             return call.apply(side.auth());
         }

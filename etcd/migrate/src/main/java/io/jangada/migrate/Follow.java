@@ -142,7 +142,7 @@ public final class Follow {
         if (action != Action.FOLLOW && action != Action.NOTHING) {
             throw look.obstacle(action);
         }
-        return Optional.of(look).filter(ignored -> action == Action.FOLLOW);
+        return Optional.of(look).filter(_ -> action == Action.FOLLOW);
     }
 
     private void keepLeases(Look look) {
@@ -225,7 +225,7 @@ public final class Follow {
                 : watchAgain();
         move.progress().say("following from revision " + revision);
         Leases leases = new Leases(move, target,
-                move.target().isJangada() ? ignored -> {} : renewals::granted);
+                move.target().isJangada() ? _ -> {} : renewals::granted);
         LagReports reports = new LagReports(move);
         while (move.isFollowing()) {
             copyRest(target, leases);

@@ -92,7 +92,7 @@ final class Histories {
         if (!isKnown && canCompare) {
             compare(revision);
             // Equal keys say nothing about the keys that were deleted again, such as locks.
-            var unusedIsSure = hasLastEvents(ahead, behind, revision);
+            var _ = hasLastEvents(ahead, behind, revision);
         } else if (!isKnown && revision != trustedRevision) {
             return Optional.of(isFilling
                     ? "copying a snapshot to the " + behind.name() + " was interrupted"

@@ -36,7 +36,7 @@ final class Leases {
     private final Map<Long, Long> atTarget = new HashMap<>();
 
     Leases(Move move, Target target) {
-        this(move, target, ignored -> {});
+        this(move, target, _ -> {});
     }
 
     /** @param onGrant gets the IDs that the target may have granted just now */

@@ -74,7 +74,7 @@ final class Renewals implements Runnable {
         try {
             MaintenanceGrpc.newBlockingStub(side.channel()).moveLeader(request);
             return true;
-        } catch (StatusRuntimeException ignored) { // That member may be down. The renewals show whether the leases live.
+        } catch (StatusRuntimeException _) { // That member may be down. The renewals show whether the leases live.
             return false;
         }
     }
@@ -90,7 +90,7 @@ final class Renewals implements Runnable {
                 }
                 renewDue();
                 isConnected = true;
-            } catch (StatusRuntimeException | CommandFailure ignored) { // The replay meets the same trouble, and reports it.
+            } catch (StatusRuntimeException | CommandFailure _) { // The replay meets the same trouble, and reports it.
                 isConnected = false;
             }
             LockSupport.parkNanos(INTERVAL.toNanos());

@@ -145,7 +145,7 @@ enum State {
         }
         // Release 0.3.0 left no record at an etcd that followed.
         boolean mayFollow = to.follows() || (from.isFenced() && !to.isJangada() && to.isOpen());
-        return Optional.of(from.isFenced() ? CLOSED : FOLLOWING).filter(ignored -> mayFollow);
+        return Optional.of(from.isFenced() ? CLOSED : FOLLOWING).filter(_ -> mayFollow);
     }
 
     /** The decision is the last step for an etcd source. A Jangada source keeps its fence until all is done. */

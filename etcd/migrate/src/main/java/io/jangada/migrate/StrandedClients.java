@@ -68,7 +68,7 @@ record StrandedClients(Move move) {
                         EtcdError.USER_EMPTY.status().getDescription()))
                 .findFirst().map(one -> "the target at " + one)
                 .or(() -> Optional.of("the target")
-                        .filter(ignored -> target.isJangada()
+                        .filter(_ -> target.isJangada()
                                 && target.standby().getIgnoresCertificateUsers()))
                 .map(place -> place
                         + " does not authenticate users by client certificate: start each of its members with --client-cert-auth,"

@@ -74,7 +74,7 @@ final class ErringOperator implements AutoCloseable {
         }
         assertThat(accepts(home)).isTrue();
         for (int step = 0; step < STEPS; step++) {
-            IntStream.range(0, random.nextInt(4)).forEach(ignored -> write());
+            IntStream.range(0, random.nextInt(4)).forEach(_ -> write());
             OneMember any = both.get(random.nextInt(2));
             switch (random.nextInt(10)) {
                 case 0, 1, 2, 3 -> {
@@ -105,8 +105,8 @@ final class ErringOperator implements AutoCloseable {
         Set<Integer> before = writes.at(member);
         try {
             return Optional.of(new Backup(member.backUp(), before))
-                    .filter(ignored -> writes.at(member).equals(before));
-        } catch (IOException | StatusRuntimeException ignored) {
+                    .filter(_ -> writes.at(member).equals(before));
+        } catch (IOException | StatusRuntimeException _) {
             return Optional.empty();
         }
     }

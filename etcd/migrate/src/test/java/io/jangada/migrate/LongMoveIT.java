@@ -83,7 +83,7 @@ class LongMoveIT extends TwoClusters {
         Access stopped = new Access(
                 Move.of(jangada.side(), etcd.side(), folder, new Progress(System.out::println)));
 
-        command("switch", jangada).beforeCall(ignored -> {
+        command("switch", jangada).beforeCall(_ -> {
             if (source.followed() != 0) {
                 stopped.preserveLeases();
             }

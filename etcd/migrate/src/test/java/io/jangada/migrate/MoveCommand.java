@@ -35,7 +35,7 @@ final class MoveCommand implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private volatile String sourceEndpoint;
     private volatile @Nullable Thread background;
-    private volatile Consumer<MoveCommand> beforeCall = ignored -> {};
+    private volatile Consumer<MoveCommand> beforeCall = _ -> {};
     private volatile Duration patience = Polling.PATIENCE;
     private volatile @Nullable RuntimeException crash;
     private volatile @Nullable Follow follow;
@@ -92,7 +92,7 @@ final class MoveCommand implements AutoCloseable {
             hasSucceeded = true;
         } catch (CommandFailure failed) {
             lines.add("Error: " + failed.text());
-        } catch (Killed ignored) {
+        } catch (Killed _) {
             lines.add("killed");
         }
         return this;

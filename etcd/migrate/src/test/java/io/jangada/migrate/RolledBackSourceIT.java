@@ -84,12 +84,12 @@ class RolledBackSourceIT extends TwoClusters {
     void lostSourceIsNoRollback() {
         MoveCommand follower = caughtUp(command("follow", etcd).start());
         Semaphore turn = new Semaphore(1);
-        follower.beforeCall(ignored -> {
+        follower.beforeCall(_ -> {
             if (StackWalker.getInstance().walk(frames -> frames.anyMatch(
                     frame -> frame.getMethodName().equals("confirmUnlessSourceIsLost")))) {
                 turn.acquireUninterruptibly();
                 etcd.stop();
-                follower.beforeCall(later -> {});
+                follower.beforeCall(_ -> {});
             }
         });
         AtomicLong last = new AtomicLong();

@@ -81,7 +81,7 @@ abstract class TwoClusters {
     static void whileStopped(MoveCommand follower, Executable steps) {
         Semaphore turn = new Semaphore(0);
         await(follower, () -> follower.says("the hashes are equal"));
-        follower.beforeCall(ignored -> {
+        follower.beforeCall(_ -> {
             turn.acquireUninterruptibly();
             turn.release();
         });

@@ -128,7 +128,7 @@ class WayBackIT extends TwoClusters {
         move(etcd);
         follow(jangada).close();
 
-        String output = command("switch", jangada).beforeCall(ignored -> {
+        String output = command("switch", jangada).beforeCall(_ -> {
             if (jangada.side().followed() != 0 && secondsLeft(etcd, 7) > 0) {
                 LeaseGrpc.newBlockingStub(etcd.asRoot())
                         .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build());

@@ -106,7 +106,7 @@ final class AbsentKeys {
         latest = scan;
         try {
             background.execute(() -> scan.run(base));
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             base.close();
         }
     }
@@ -132,7 +132,7 @@ final class AbsentKeys {
                     filter.add(rows.key());
                 }
                 isComplete = !rows.isValid();
-            } catch (BackendException unreadable) {
+            } catch (BackendException _) {
                 // The filter stays incomplete, so the store looks each key up. The backend reports the damage to its owner.
             }
         }

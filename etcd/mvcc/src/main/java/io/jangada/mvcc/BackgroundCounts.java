@@ -82,7 +82,7 @@ final class BackgroundCounts {
                 next.run();
                 by.applyLoop.execute(() -> ended(next));
             });
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             next.close();
         }
     }
@@ -112,7 +112,7 @@ final class BackgroundCounts {
         try {
             by.background.execute(() -> next.run()
                     .ifPresent(error -> by.applyLoop.execute(() -> ended(next, error))));
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             base.close();
         }
     }

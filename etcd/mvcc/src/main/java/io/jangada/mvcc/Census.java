@@ -39,9 +39,9 @@ final class Census {
                     countsHistory
                             ? sum(Table.HISTORY, Census::changeBytes)
                             : assumed.historyBytes(),
-                    sum(Table.LEASE, lease -> 1));
+                    sum(Table.LEASE, _ -> 1));
             return isCancelled ? Optional.empty() : Optional.of(counted.minus(assumed));
-        } catch (BackendException | CorruptStoreException unreadable) {
+        } catch (BackendException | CorruptStoreException _) {
             // No need to report this: the backend's owner learns of it anyway, as does any reader
             // of the row.
             return Optional.empty();

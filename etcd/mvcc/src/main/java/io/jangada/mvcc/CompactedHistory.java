@@ -87,8 +87,8 @@ final class CompactedHistory {
             return;
         }
         try {
-            boolean ignored = newest.getValue().released.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException stopping) {
+            boolean _ = newest.getValue().released.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         releaseBefore(newest.getKey() + 1);

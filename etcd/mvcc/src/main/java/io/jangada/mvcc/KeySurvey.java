@@ -72,7 +72,7 @@ final class KeySurvey implements Runnable {
     public void run() {
         try (base; Cursor rows = base.rows(Table.CURRENT, from, to)) {
             found = cut(rows);
-        } catch (BackendException | CorruptStoreException ignored) {
+        } catch (BackendException | CorruptStoreException _) {
             found = List.of();
         }
     }

@@ -110,7 +110,7 @@ final class LatestCache {
             for (Batch.Row row : batch.log(Table.CURRENT)) {
                 switch (row.change()) {
                     case Change.Put put -> hold(row.key(), Optional.of(put.value()));
-                    case Change.Delete ignored -> forget(row.key());
+                    case Change.Delete _ -> forget(row.key());
                 }
             }
         } finally {

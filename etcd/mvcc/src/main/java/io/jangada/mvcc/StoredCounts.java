@@ -82,7 +82,7 @@ final class StoredCounts {
             ByteString row = state.reader().get(Table.META, Rows.KEY_COUNTS)
                     .orElse(ByteString.EMPTY);
             return row.isEmpty() ? KeyCounts.UNKNOWN : upToDate(row.newCodedInput(), state);
-        } catch (IOException | BackendException | CorruptStoreException unreadable) {
+        } catch (IOException | BackendException | CorruptStoreException _) {
             // The counts only save time. A caller that needs a damaged row gets the error.
             return KeyCounts.UNKNOWN;
         }

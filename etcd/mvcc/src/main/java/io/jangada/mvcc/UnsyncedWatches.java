@@ -46,7 +46,7 @@ final class UnsyncedWatches {
         unplace(watch);
         Long revision = watch.nextRevision();
         places.put(watch, revision);
-        byRevision.computeIfAbsent(revision, ignored -> new LinkedHashSet<>(2)).add(watch);
+        byRevision.computeIfAbsent(revision, _ -> new LinkedHashSet<>(2)).add(watch);
     }
 
     void placeResumed(Watch watch) {

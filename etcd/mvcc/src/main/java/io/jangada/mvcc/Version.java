@@ -98,7 +98,7 @@ record Version(Link link, ByteString content) {
     static OptionalInt keyValueCrc(ByteString row) {
         CodedInputStream in = row.newCodedInput();
         try {
-            var ignored = readLink(in);
+            var _ = readLink(in);
             in.skipRawBytes(LENGTH_BYTES);
             for (int numbers = 0; numbers < 3 && !in.isAtEnd(); numbers++) {
                 in.readRawVarint64();

@@ -73,7 +73,7 @@ final class WatchIndex {
     void add(Watch watch) {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
-            join(singles.computeIfAbsent(range.key(), ignored -> new Group(range)), watch);
+            join(singles.computeIfAbsent(range.key(), _ -> new Group(range)), watch);
         } else if (!range.isEmpty()) {
             Node node = find(range);
             if (node == null) {
@@ -88,7 +88,7 @@ final class WatchIndex {
         KeyRange range = watch.request().range();
         if (range.isSingle()) {
             singles.computeIfPresent(range.key(),
-                    (ignored, group) -> leave(group, watch) ? null : group);
+                    (_, group) -> leave(group, watch) ? null : group);
             return;
         }
         Node node = find(range);

@@ -115,7 +115,7 @@ public final class WriteTxn {
      * @throws IllegalArgumentException if the key is empty
      */
     public void set(ByteString key, ByteString value, long leaseId) {
-        var ignored = write(key, value, leaseId, Content.KEYS);
+        var _ = write(key, value, leaseId, Content.KEYS);
     }
 
     /** Returns the previous put with at least {@code wanted}; null if the key is new. */
@@ -260,7 +260,7 @@ public final class WriteTxn {
      * @throws LeaseNotFoundException if there is no such lease
      */
     public void revokeLease(long id) {
-        var ignored = revokeLease(id, Integer.MAX_VALUE);
+        var _ = revokeLease(id, Integer.MAX_VALUE);
     }
 
     /**
@@ -272,7 +272,7 @@ public final class WriteTxn {
      */
     public boolean revokeLease(long id, int keysMax) {
         int eventsBefore = events.size();
-        return revokeLease(id, key -> events.size() - eventsBefore < keysMax);
+        return revokeLease(id, _ -> events.size() - eventsBefore < keysMax);
     }
 
     /**

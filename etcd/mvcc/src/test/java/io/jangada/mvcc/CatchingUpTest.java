@@ -46,7 +46,7 @@ final class CatchingUpTest {
         writeHistory();
         Reader first = new Reader("quiet", 2);
         for (int i = 0; i < 2 * REVISIONS / STEP_REVISIONS + 2; i++) {
-            var ignored = List.of(new Reader("quiet", 2), new Reader("quiet", store.revision()));
+            var _ = List.of(new Reader("quiet", 2), new Reader("quiet", store.revision()));
             run(1);
         }
         assertThat(first.revisions).hasSize(1);
@@ -69,7 +69,7 @@ final class CatchingUpTest {
         Reader far = new Reader("quiet", 2);
         Reader near = new Reader("quiet", store.revision() - 2 * STEP_REVISIONS);
         for (int i = 0; i < 20; i++) {
-            var ignored = new Reader("quiet", store.revision());
+            var _ = new Reader("quiet", store.revision());
             run(1);
         }
         assertThat(near.revisions).hasSize(1);
@@ -82,7 +82,7 @@ final class CatchingUpTest {
         Reader slow = new Reader("busy", REVISIONS / 2);
         slow.isOpen = false;
         loop.runAll();
-        var ignored = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i))
+        var _ = IntStream.range(0, 100).mapToObj(i -> new Reader("quiet", 2 + 15L * i))
                 .toList();
         List<Integer> offered = new ArrayList<>();
         slow.isOpen = true;
@@ -93,7 +93,7 @@ final class CatchingUpTest {
 
     @Test
     void lightWatcherComesBeforeHeavyOnesWhichTakeSeveralTasks() {
-        List<Reader> heavy = IntStream.range(0, 100).mapToObj(i -> new Reader("heavy", 0)).toList();
+        List<Reader> heavy = IntStream.range(0, 100).mapToObj(_ -> new Reader("heavy", 0)).toList();
         Reader light = new Reader("light", 0);
         StoreContract.put(store, "heavy", "v".repeat(1 << 20));
         StoreContract.put(store, "light", "1");

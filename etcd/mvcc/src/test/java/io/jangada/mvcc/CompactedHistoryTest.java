@@ -27,7 +27,7 @@ final class CompactedHistoryTest {
 
     @Test
     void postponedWatchersGetTheirEvents() {
-        List<Reader> readers = IntStream.range(0, 600).mapToObj(i -> new Reader(0)).toList();
+        List<Reader> readers = IntStream.range(0, 600).mapToObj(_ -> new Reader(0)).toList();
         StoreContract.put(store, "a", "v".repeat(100_000));
         putAndCompact("v");
         loop.runAll();
@@ -77,7 +77,7 @@ final class CompactedHistoryTest {
 
     @Test
     void closedStoreKeepsNothing() {
-        var ignored = overtaken();
+        var _ = overtaken();
         store.close();
         assertThat(isKept(2)).isFalse();
     }

@@ -346,7 +346,7 @@ final class KeyCountsTest {
     private long rowsToCount(MvccStore store) {
         long before = backend.rows;
         try (ReadView view = store.view()) {
-            var ignored = view.range(
+            var _ = view.range(
                     new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[1])),
                     COUNT);
         }

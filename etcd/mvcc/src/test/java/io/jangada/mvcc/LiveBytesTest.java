@@ -269,7 +269,7 @@ final class LiveBytesTest {
     @Test
     void valuesThatADeletionHasNotReadAreFreedToo() {
         fill((int) (WriteTxn.EVENT_BYTES_MAX >> 20) + 3, 1 << 20);
-        write(txn -> txn.deleteRange(KeyRange.ALL, RangeOptions.Content.COUNT, ignored -> {}));
+        write(txn -> txn.deleteRange(KeyRange.ALL, RangeOptions.Content.COUNT, _ -> {}));
         compact();
         while (store.compactStep(1_000)) {
             assertExact();

@@ -148,7 +148,7 @@ final class RangeCacheTest {
                 if (views.size() > 5) {
                     views.removeLast().forEach(ReadView::close);
                 }
-                views.stream().filter(pair -> random.nextBoolean())
+                views.stream().filter(_ -> random.nextBoolean())
                         .forEach(pair -> compare(pair.get(0), pair.get(1), random));
             }
             views.forEach(pair -> pair.forEach(ReadView::close));

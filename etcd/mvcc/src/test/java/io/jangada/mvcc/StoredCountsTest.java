@@ -55,7 +55,7 @@ final class StoredCountsTest {
             for (int batch = random.nextInt(8); batch > 0; batch--) {
                 changeAtRandom(keys, random);
             }
-            reopen(ignored -> {});
+            reopen(_ -> {});
 
             assertThat(store.keys()).as("seed %d", seed).hasValue(keys.size());
             int from = random.nextInt(KEYS);

@@ -18,7 +18,7 @@ final class StoredRows {
     /** The rows of HISTORY, ascending: revision and type. */
     static List<String> history(MvccStore store) {
         List<String> rows = new ArrayList<>();
-        forEach(store, Table.HISTORY, (key, value) -> rows
+        forEach(store, Table.HISTORY, (key, _) -> rows
                 .add(Rows.historyMain(key) + " " + Rows.historyType(key)));
         return rows;
     }
@@ -46,7 +46,7 @@ final class StoredRows {
     /** The changes after the compact revision that INDEX should name. */
     static List<String> milestonesOfHistory(MvccStore store) {
         List<String> rows = new ArrayList<>();
-        forEach(store, Table.HISTORY, (key, value) -> {
+        forEach(store, Table.HISTORY, (_, value) -> {
             Link link = Version.decode(value).link();
             if (link.changes() % 16 == 0 && link.id().main() > store.compactRevision()) {
                 rows.add(link.id().toString());
@@ -69,9 +69,9 @@ final class StoredRows {
     /** The space that the rows of HISTORY and LEASE would take in etcd. */
     static long liveBytes(MvccStore store) {
         AtomicLong bytes = new AtomicLong(Usage.EMPTY_BYTES);
-        forEach(store, Table.HISTORY, (key, value) -> bytes
+        forEach(store, Table.HISTORY, (_, value) -> bytes
                 .addAndGet(Usage.CHANGE_OVERHEAD_BYTES + Version.decode(value).content().size()));
-        forEach(store, Table.LEASE, (key, value) -> bytes.addAndGet(Usage.LEASE_BYTES));
+        forEach(store, Table.LEASE, (_, _) -> bytes.addAndGet(Usage.LEASE_BYTES));
         return bytes.get();
     }
 

@@ -24,7 +24,7 @@ public final class StoppedMember {
      */
     public static void save(ServerConfig config, Path file) throws StartException {
         Libraries.check();
-        MemberExport.LogEnd ignored = MemberExport.export(config, file);
+        MemberExport.LogEnd _ = MemberExport.export(config, file);
     }
 
     /**

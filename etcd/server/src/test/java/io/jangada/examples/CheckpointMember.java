@@ -121,7 +121,7 @@ final class CheckpointMember extends CheckpointCounter {
     /** Stalls between the tables of a checkpoint and its last files. */
     private static Disk stallingDisk() {
         return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(),
-                new Class<?>[]{Disk.class}, (proxy, method, args) -> {
+                new Class<?>[]{Disk.class}, (_, method, args) -> {
                     if (method.getName().equals("create") && ((Path) args[0]).endsWith("CURRENT")) {
                         stall("transfer", PATIENCE);
                     }

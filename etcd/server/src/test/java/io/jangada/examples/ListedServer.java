@@ -43,7 +43,7 @@ final class ListedServer {
                 ? GroupConfig.builder(GROUP, GroupStart.NEW, List.of(self))
                 : GroupConfig.builder(GROUP, GroupStart.JOIN, members);
         RaftNode<R> node = host.start(config.build(), machine);
-        host.answerWith((from, question, reply) -> {
+        host.answerWith((_, question, reply) -> {
             if (!question.isEmpty()) {
                 var _ = node.membership().addVoter(member(question.toUtf8()), PATIENCE);
             }

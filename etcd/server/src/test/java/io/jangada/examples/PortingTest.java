@@ -157,7 +157,7 @@ class PortingTest {
         Runnable saveIfChanged = () -> {
             long applied = node.status().applied();
             if (seen.getAndSet(applied) != applied) {
-                node.takeSnapshot().exceptionally(reported -> null).join();
+                node.takeSnapshot().exceptionally(_ -> null).join();
             }
         };
 

@@ -233,7 +233,7 @@ final class RocksCounter implements StagedStateMachine<Long>, AutoCloseable {
                     Bytes.wrap(data.readNBytes(data.readInt())));
         }
         Set<Bytes> stale = new HashSet<>();
-        readSessionRows((key, ignored) -> stale.add(key));
+        readSessionRows((key, _) -> stale.add(key));
         stale.removeAll(rows.keySet());
         applied = at;
         commit(at.last(), rows, stale);

@@ -58,7 +58,7 @@ class ClientLimitsTest {
     private OneMember start(ClientLimits limits) throws Exception {
         OneMember member = OneMember
                 .start(OneMember.config(folder).limits(limits).maxConcurrentStreams(50).build());
-        var ignored = KVGrpc.newBlockingStub(member.channel()).put(PutRequest.newBuilder()
+        var _ = KVGrpc.newBlockingStub(member.channel()).put(PutRequest.newBuilder()
                 .setKey(KEY).setValue(ByteString.copyFrom(new byte[VALUE_BYTES])).build());
         return member;
     }
@@ -88,7 +88,7 @@ class ClientLimitsTest {
                             RawHttp2.headers(RANGE));
                     client.send(RawHttp2.RESET, 0, 2 * begun + 1, new byte[]{0, 0, 0, 8});
                 }
-            } catch (IOException closed) {
+            } catch (IOException _) {
                 // The server has closed the connection, as expected.
             }
             client.readToEnd();
@@ -200,7 +200,7 @@ class ClientLimitsTest {
                             client.send(RawHttp2.CONTINUATION, 0, 1,
                                     bytes == 1 ? new byte[]{0} : block.toByteArray());
                         }
-                    } catch (IOException closed) {
+                    } catch (IOException _) {
                         // The server has closed the connection, as expected.
                     }
                     client.readToEnd();
@@ -276,7 +276,7 @@ class ClientLimitsTest {
     private static StatusRuntimeException untilRefused(OneMember member) {
         while (true) { // JUnit's time limit ends this.
             try {
-                var ignored = get(member);
+                var _ = get(member);
                 LockSupport.parkNanos(10_000_000);
             } catch (StatusRuntimeException refused) {
                 return refused;
@@ -356,7 +356,7 @@ class ClientLimitsTest {
                 }
                 for (Future<RangeResponse> one : open) {
                     try {
-                        var ignored = one.get();
+                        var _ = one.get();
                         served++;
                     } catch (ExecutionException failure) {
                         assertThat(failure).hasMessageContaining("etcdserver: too many requests");
@@ -375,7 +375,7 @@ class ClientLimitsTest {
             StatusRuntimeException refused = untilRefused(member);
             assertThat(refused).hasMessageContaining("etcdserver: too many requests");
             for (int i = 0; i < 5; i++) {
-                var ignored = KVGrpc.newBlockingStub(member.channel())
+                var _ = KVGrpc.newBlockingStub(member.channel())
                         .put(PutRequest.newBuilder().setKey(KEY).build());
             }
         }

@@ -285,20 +285,20 @@ class ClientTlsTest {
 
     private static void enableAuth(Client client) {
         var auth = AuthGrpc.newBlockingStub(client.channel);
-        var ignored = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
-        ignored = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
-        var unusedGranted = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+        var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
+        var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
+        var _ = auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("r").setPerm(Permission.newBuilder()
                         .setPermType(Permission.Type.READWRITE).setKey(utf8("a/"))
                         .setRangeEnd(utf8("a0")))
                 .build());
         for (String user : List.of("root", "alice")) {
-            var unusedAdded = auth.userAdd(AuthUserAddRequest.newBuilder().setName(user)
+            var _ = auth.userAdd(AuthUserAddRequest.newBuilder().setName(user)
                     .setPassword("p").build());
-            var unusedGiven = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user)
+            var _ = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user)
                     .setRole(user.equals("root") ? "root" : "r").build());
         }
-        var unusedEnabled = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
     }
 
     /** The same authority for clients that show no certificate. */

@@ -88,7 +88,7 @@ class CorruptMemberTest {
             Files.move(cluster.directory(2), folder.resolve("away"));
             cluster.start(2, PERIODIC);
             await(() -> refusesAsCorrupt(cluster, 2));
-            var ignored = MaintenanceGrpc.newBlockingStub(cluster.channel(0))
+            var _ = MaintenanceGrpc.newBlockingStub(cluster.channel(0))
                     .alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.DEACTIVATE)
                             .setMemberID(corrupt).setAlarm(AlarmType.CORRUPT).build());
             assertThirdHasPuts(cluster, 1);
@@ -180,7 +180,7 @@ class CorruptMemberTest {
         try (var cluster = new ThreeMembers(folder)) {
             long corrupt = beginWithWrongMember(cluster, Table.HISTORY);
             cluster.startAll(COMPACTIONS);
-            var ignored = KVGrpc.newBlockingStub(cluster.channel(0))
+            var _ = KVGrpc.newBlockingStub(cluster.channel(0))
                     .compact(CompactionRequest.newBuilder().setRevision(2).build());
 
             await(() -> alarms(cluster, 0).contains(corruptAlarm(corrupt)));
@@ -196,7 +196,7 @@ class CorruptMemberTest {
             for (int i = 0; i < 50 || entriesWithoutRevision(cluster) < before + 20; i++) {
                 put(cluster, i % 3);
                 if (i == 10 || i == 30) {
-                    var ignored = KVGrpc.newBlockingStub(cluster.channel(0))
+                    var _ = KVGrpc.newBlockingStub(cluster.channel(0))
                             .compact(CompactionRequest.newBuilder().setRevision(i).build());
                 }
             }
@@ -270,7 +270,7 @@ class CorruptMemberTest {
 
     private static boolean refusesAsCorrupt(ThreeMembers cluster, int member) {
         try {
-            var ignored = get(cluster, member);
+            var _ = get(cluster, member);
             return false;
         } catch (StatusRuntimeException refused) {
             return refused.getStatus().getCode() == Status.Code.DATA_LOSS;

@@ -128,7 +128,7 @@ final class EtcdServerAuthTest {
 
     @Test
     void emptyPasswordIsRefused() {
-        var unusedAdded = as("root", AuthGrpc.newBlockingStub(channel))
+        var _ = as("root", AuthGrpc.newBlockingStub(channel))
                 .userAdd(AuthUserAddRequest.newBuilder().setName("open").build());
 
         refused(EtcdError.AUTH_FAILED, () -> token("open", ""));

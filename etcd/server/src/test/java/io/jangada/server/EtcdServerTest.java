@@ -80,7 +80,7 @@ class EtcdServerTest {
     @Test
     void metricsHaveTheNamesOfEtcd() throws Exception {
         try (EtcdServer server = start("data", "token"); var client = new Client(server)) {
-            var ignored = KVGrpc.newBlockingStub(client.channel).put(PutRequest.newBuilder()
+            var _ = KVGrpc.newBlockingStub(client.channel).put(PutRequest.newBuilder()
                     .setKey(utf8("k")).build());
             String metrics;
             do { // JUnit's time limit ends this. The member counts a call after its answer.
@@ -99,7 +99,7 @@ class EtcdServerTest {
     @Test
     void restartKeepsAcknowledgedWrites() throws Exception {
         try (EtcdServer server = start("data", "token"); var client = new Client(server)) {
-            var ignored = KVGrpc.newBlockingStub(client.channel).put(PutRequest.newBuilder()
+            var _ = KVGrpc.newBlockingStub(client.channel).put(PutRequest.newBuilder()
                     .setKey(utf8("k")).setValue(utf8("v")).build());
         }
         try (EtcdServer server = start("data", "token"); var client = new Client(server)) {

@@ -43,7 +43,7 @@ class JudgedClusterTest {
     private Network starving(Network network) {
         return (Network) Proxy.newProxyInstance(Network.class.getClassLoader(),
                 new Class<?>[]{Network.class},
-                (proxy, method, arguments) -> method.getName().equals("send")
+                (_, method, arguments) -> method.getName().equals("send")
                         && arguments[1] instanceof Message.AppendRequest append
                         && append.to() == starved
                                 ? null

@@ -80,7 +80,7 @@ class KubernetesPatternsTest {
         ByteString key = utf8(PREFIX + "counter");
         assertThat(guarded(key, 0, put(key, "0")).getSucceeded()).isTrue();
 
-        inParallel(4, ignored -> {
+        inParallel(4, _ -> {
             KeyValue seen = get(key);
             for (int done = 0; done < 50;) {
                 String next = "" + (Integer.parseInt(seen.getValue().toStringUtf8()) + 1);
@@ -175,7 +175,7 @@ class KubernetesPatternsTest {
             ByteString key = pod(random.nextInt(PODS));
             RangeResponse read = kv.range(RangeRequest.newBuilder().setKey(key).build());
             long guard = read.getKvsCount() == 0 ? 0 : read.getKvs(0).getModRevision();
-            TxnResponse ignored = guarded(key, guard, guard != 0 && random.nextInt(3) == 0
+            TxnResponse _ = guarded(key, guard, guard != 0 && random.nextInt(3) == 0
                     ? RequestOp.newBuilder().setRequestDeleteRange(
                             DeleteRangeRequest.newBuilder().setKey(key)).build()
                     : put(key, "" + random.nextInt()));
@@ -197,7 +197,7 @@ class KubernetesPatternsTest {
             assertThat(seen.getValue()).isEqualTo(utf8("" + revision));
         });
         assertThat(compactTxn(key, 1, revision).getSucceeded()).isTrue();
-        var ignored = kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        var _ = kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
 
         assertThat(kv.range(list().setRevision(revision).build()).getKvsCount()).isOne();
         assertThatThrownBy(() -> kv.range(list().setRevision(old).setLimit(PAGE).build()))
@@ -248,7 +248,7 @@ class KubernetesPatternsTest {
 
     private static Map<ByteString, KeyValue> byKey(RangeResponse response) {
         return response.getKvsList().stream().collect(Collectors.toMap(KeyValue::getKey,
-                pair -> pair, (one, other) -> {
+                pair -> pair, (one, _) -> {
                     throw new AssertionError("twice: " + one);
                 }, () -> new TreeMap<>(ByteString.unsignedLexicographicalComparator())));
     }

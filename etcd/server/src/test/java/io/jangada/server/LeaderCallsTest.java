@@ -60,7 +60,7 @@ class LeaderCallsTest {
             for (int i = 0; i < KEYS; i++) {
                 byte[] key = new byte[KEY_BYTES];
                 key[0] = (byte) i;
-                var ignored = KVGrpc.newBlockingStub(members.channel(0)).put(PutRequest
+                var _ = KVGrpc.newBlockingStub(members.channel(0)).put(PutRequest
                         .newBuilder().setKey(ByteString.copyFrom(key)).setLease(lease).build());
             }
             for (int i = 0; i < 3; i++) {
@@ -113,7 +113,7 @@ class LeaderCallsTest {
         try (ThreeMembers members = rootByCertificate(folder)) {
             members.startAll(CorruptionConfig.DEFAULT);
             enableAuth(AuthGrpc.newBlockingStub(members.channel(0)));
-            var unusedRead = KVGrpc.newBlockingStub(members.channel(2)).range(
+            var _ = KVGrpc.newBlockingStub(members.channel(2)).range(
                     RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
             members.stop(0);
             members.stop(1);
@@ -159,10 +159,10 @@ class LeaderCallsTest {
     }
 
     private static void enableAuth(AuthGrpc.AuthBlockingStub auth) {
-        var unusedAdded = auth.userAdd(AuthUserAddRequest.newBuilder().setName("root")
+        var _ = auth.userAdd(AuthUserAddRequest.newBuilder().setName("root")
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(true)).build());
-        var unusedGranted = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+        var _ = auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser("root").setRole("root").build());
-        var unusedEnabled = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
     }
 }

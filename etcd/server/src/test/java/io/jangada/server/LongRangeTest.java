@@ -72,7 +72,7 @@ class LongRangeTest {
         for (int i = 0; i < KEYS; i++) {
             byte[] value = new byte[VALUE_BYTES + random.nextInt(1_000)];
             random.nextBytes(value);
-            var ignored = kv.put(PutRequest.newBuilder().setKey(key(i))
+            var _ = kv.put(PutRequest.newBuilder().setKey(key(i))
                     .setValue(ByteString.copyFrom(value)).build());
         }
         var large = kv.put(PutRequest.newBuilder().setKey(key(7))

@@ -57,7 +57,7 @@ public final class OneMember implements AutoCloseable {
     public static String describe(EtcdServer server) {
         return server.member().map(member -> member.config().name() + " " + member.status())
                 .orElse("no member") + " ready=" + server.ready() + " "
-                + server.stopped().handle((ignored, failure) -> "stopped, failure=" + failure)
+                + server.stopped().handle((_, failure) -> "stopped, failure=" + failure)
                         .getNow("running");
     }
 

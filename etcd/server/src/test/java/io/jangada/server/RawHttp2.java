@@ -123,9 +123,9 @@ public final class RawHttp2 implements AutoCloseable {
             byte[] payload = new byte[head >>> 8];
             in.readFully(payload);
             return Optional.of(new Frame(head & 0xff, flags, stream, ByteString.copyFrom(payload)));
-        } catch (EOFException closed) {
+        } catch (EOFException _) {
             return Optional.empty();
-        } catch (SocketException reset) {
+        } catch (SocketException _) {
             return Optional.empty();
         }
     }

@@ -213,7 +213,7 @@ class ReadyTest {
     /** Adds a fourth member to the cluster, and returns its configuration. */
     private ServerConfig add(boolean isLearner) throws Exception {
         String url = "http://127.0.0.1:" + FreePorts.reserve(1).get(0);
-        var ignored = ClusterGrpc.newBlockingStub(members.channel(leader)).memberAdd(
+        var _ = ClusterGrpc.newBlockingStub(members.channel(leader)).memberAdd(
                 MemberAddRequest.newBuilder().addPeerURLs(url).setIsLearner(isLearner).build());
         return ServerConfig.builder("m3", folder.resolve("m3"))
                 .listenClientUrls("http://127.0.0.1:0").advertiseClientUrls("http://127.0.0.1:1")
@@ -248,7 +248,7 @@ class ReadyTest {
 
     private Network wired(Network network) {
         return (Network) Proxy.newProxyInstance(Network.class.getClassLoader(),
-                new Class<?>[]{Network.class}, (proxy, method, arguments) -> {
+                new Class<?>[]{Network.class}, (_, method, arguments) -> {
                     if (method.getName().equals("isConnected") && holdsChanges) {
                         return false;
                     }

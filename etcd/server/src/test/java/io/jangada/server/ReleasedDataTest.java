@@ -211,7 +211,7 @@ class ReleasedDataTest {
                 long id = Long.parseUnsignedLong(Files.readAllLines(data.resolve("member/identity"))
                         .get(1).split(" ", 2)[1], 16);
                 servers.add(EtcdServer.start(OneMember.config(data).heartbeatIntervalMillis(20)
-                        .electionTimeoutMillis(2_000).build(), tcp -> hub.join(id, wires)));
+                        .electionTimeoutMillis(2_000).build(), _ -> hub.join(id, wires)));
             }
             for (EtcdServer server : servers) {
                 server.ready().get();

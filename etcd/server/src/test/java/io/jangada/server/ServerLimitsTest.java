@@ -95,7 +95,7 @@ class ServerLimitsTest {
         while (answer.isEmpty() && !Thread.currentThread().isInterrupted()) {
             try {
                 answer = postOnce(bytes);
-            } catch (IOException late) {
+            } catch (IOException _) {
                 // The member refuses the request, and does not wait long for the rest of its body.
             }
         }

@@ -105,7 +105,7 @@ class ServerTutorialTest {
     @Test
     void startThatFailsHalfwayReleasesTheDirectory() throws Exception {
         ServerConfig config = configure(ANY_PORT, ANY_PORT);
-        assertThatThrownBy(() -> EtcdServer.start(config, network -> {
+        assertThatThrownBy(() -> EtcdServer.start(config, _ -> {
             throw new IllegalStateException("no network");
         })).isInstanceOf(StartException.class).hasMessage("no network");
 

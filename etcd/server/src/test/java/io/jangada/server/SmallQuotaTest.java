@@ -64,7 +64,7 @@ final class SmallQuotaTest {
             assertThatThrownBy(this::put).hasMessageContaining("database space exceeded");
             kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true)
                     .build());
-            var ignored = maintenance.defragment(DefragmentRequest.getDefaultInstance());
+            var _ = maintenance.defragment(DefragmentRequest.getDefaultInstance());
             assertThat(status().getDbSize()).as("round " + round)
                     .isLessThan(QUOTA_BYTES / 10);
             disarm();
@@ -121,7 +121,7 @@ final class SmallQuotaTest {
     }
 
     private void disarm() {
-        var ignored = maintenance.alarm(AlarmRequest.newBuilder()
+        var _ = maintenance.alarm(AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE).setAlarm(AlarmType.NOSPACE)
                 .setMemberID(status().getHeader().getMemberId()).build());
     }

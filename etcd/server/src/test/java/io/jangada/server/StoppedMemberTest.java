@@ -207,7 +207,7 @@ class StoppedMemberTest {
     void backupOfAStoppedSingleMemberHasAllAcknowledgedWrites() throws Exception {
         Path data = folder.resolve("data");
         try (OneMember member = OneMember.start(data)) {
-            var ignored = KVGrpc.newBlockingStub(member.channel())
+            var _ = KVGrpc.newBlockingStub(member.channel())
                     .put(PutRequest.newBuilder().setKey(LAST).setValue(LAST).build());
             assertThatThrownBy(() -> save(data)).isInstanceOf(StartException.class)
                     .hasMessageContaining("is in use by another process");
@@ -249,7 +249,7 @@ class StoppedMemberTest {
     void copyOfTheIdentityFileIsEnough() throws Exception {
         Path data = folder.resolve("data");
         try (OneMember member = OneMember.start(data)) {
-            var ignored = KVGrpc.newBlockingStub(member.channel())
+            var _ = KVGrpc.newBlockingStub(member.channel())
                     .put(PutRequest.newBuilder().setKey(LAST).setValue(LAST).build());
         }
         Files.delete(data.resolve("member/identity"));
@@ -297,7 +297,7 @@ class StoppedMemberTest {
 
     private ByteString restored(Path file, ByteString key) throws Exception {
         ServerConfig config = OneMember.config(folder.resolve("restored")).build();
-        var ignored = Restoration.restore(config, file, false, RevisionBump.NONE);
+        var _ = Restoration.restore(config, file, false, RevisionBump.NONE);
         try (OneMember member = OneMember.start(config)) {
             return KVGrpc.newBlockingStub(member.channel())
                     .range(RangeRequest.newBuilder().setKey(key).build()).getKvs(0).getValue();

@@ -153,7 +153,7 @@ final class ThreeMembers implements AutoCloseable {
     }
 
     void put(int member, ByteString key, ByteString value) {
-        var ignored = calls(member, CALL_SECONDS)
+        var _ = calls(member, CALL_SECONDS)
                 .put(PutRequest.newBuilder().setKey(key).setValue(value).build());
     }
 
@@ -166,7 +166,7 @@ final class ThreeMembers implements AutoCloseable {
     ByteString tryGet(int member, ByteString key) {
         try {
             return get(member, key, TRY_SECONDS);
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             return ByteString.EMPTY;
         }
     }

@@ -204,7 +204,7 @@ public final class EtcdCluster implements AutoCloseable {
     public void startAll() throws StartException {
         List<CompletableFuture<Void>> starts = members.stream().map(EtcdCluster::beginStart)
                 .toList();
-        starts.forEach(start -> start.exceptionally(ignored -> null).join());
+        starts.forEach(start -> start.exceptionally(_ -> null).join());
         for (CompletableFuture<Void> start : starts) {
             if (start.isCompletedExceptionally()) {
                 switch (start.exceptionNow()) {

@@ -85,7 +85,7 @@ class EtcdClusterTest {
         PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(value)).build();
         KVGrpc.KVBlockingStub kv = kv(member);
-        var unused = answered(() -> kv.put(put));
+        var _ = answered(() -> kv.put(put));
     }
 
     private Optional<String> get(EtcdMember member, String key, boolean isSerializable) {
@@ -203,7 +203,7 @@ class EtcdClusterTest {
         PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("leased"))
                 .setLease(lease).build();
         KVGrpc.KVBlockingStub kv = kv(leader);
-        var unused = answered(() -> kv.put(put));
+        var _ = answered(() -> kv.put(put));
         ETCD.cluster().passLeaseTime(Duration.ofMinutes(30));
         assertThat(get(leader, "leased", false)).isPresent();
         ETCD.cluster().passLeaseTime(Duration.ofMinutes(31));

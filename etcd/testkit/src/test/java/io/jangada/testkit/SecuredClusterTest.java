@@ -63,11 +63,11 @@ class SecuredClusterTest {
                 .start()) {
             ChannelCredentials root = credentials(cluster.clientCertificate("root"));
             var auth = AuthGrpc.newBlockingStub(connect(cluster.leader(), root));
-            var unusedUser = auth.userAdd(
+            var _ = auth.userAdd(
                     AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
-            var unusedRole = auth.userGrantRole(
+            var _ = auth.userGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-            var unusedSwitch = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+            var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
             EtcdMember first = cluster.leader();
 
             first.kill();

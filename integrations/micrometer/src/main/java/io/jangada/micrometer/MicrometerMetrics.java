@@ -75,7 +75,7 @@ public final class MicrometerMetrics implements RaftMetrics {
     /** Gives {@code group} meters of its own, and gauges for the status of {@code node}. They replace those of the group's former node. */
     public void watch(long group, RaftNode<?> node) {
         requireNonNull(node, "node");
-        GroupMeters unusedButShownAsZero = ownMeters(group);
+        GroupMeters _ = ownMeters(group);
         gauge("jangada.leader.known", group, node,
                 status -> !status.stopped() && status.leader() != 0 ? 1 : 0);
         gauge("jangada.leading", group, node,
@@ -164,7 +164,7 @@ public final class MicrometerMetrics implements RaftMetrics {
     }
 
     private GroupMeters ownMeters(long group) {
-        return groups.computeIfAbsent(group, ignored -> register(tags(group)));
+        return groups.computeIfAbsent(group, _ -> register(tags(group)));
     }
 
     private GroupMeters register(Tags own) {

@@ -78,8 +78,8 @@ public final class TracedNode<R> {
 
     private Span reading(Consistency how) {
         String consistency = switch (requireNonNull(how, "how")) {
-            case Consistency.Linearizable ignored -> "linearizable";
-            case Consistency.Stale ignored -> "stale";
+            case Consistency.Linearizable _ -> "linearizable";
+            case Consistency.Stale _ -> "stale";
         };
         return start("jangada.read").setAttribute("jangada.consistency", consistency);
     }
@@ -100,7 +100,7 @@ public final class TracedNode<R> {
             span.end();
             throw mistake;
         }
-        CompletableFuture<?> unusedEnd = future.whenComplete((result, failure) -> {
+        CompletableFuture<?> _ = future.whenComplete((result, failure) -> {
             if (failure == null) {
                 describe.accept(span, result);
             } else {

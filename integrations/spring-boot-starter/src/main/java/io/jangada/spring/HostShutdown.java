@@ -55,7 +55,7 @@ final class HostShutdown implements DisposableBean {
 
     /* Unlike get, join ignores an interrupt and keeps its flag. A bean's stop may interrupt the very thread that closes the context. */
     private static boolean isDoneAfterAStep(CompletableFuture<Void> closed) {
-        return closed.handle((ignored, failed) -> {
+        return closed.handle((_, failed) -> {
             if (failed != null) {
                 LOGGER.log(Level.WARNING, "the host has failed to close", failed);
             }

@@ -63,7 +63,7 @@ record RelatedBeans(ConfigurableListableBeanFactory factory) {
             if (!groups.isEmpty() && factory.getSingleton(name) instanceof RaftNode<?> node) {
                 try {
                     groups.remove(Long.valueOf(node.details().group()));
-                } catch (IllegalStateException hostClosed) {
+                } catch (IllegalStateException _) {
                     groups.clear();
                 }
             }

@@ -190,7 +190,7 @@ class HostLifecycleTest {
                 .withUserConfiguration(SlowApplication.class).run(context -> {
                     RaftNode<?> node = context.getBean(RaftNode.class);
                     propose(node);
-                    var unusedSave = node.takeSnapshot();
+                    var _ = node.takeSnapshot();
                     database.saving.await();
                 });
 
@@ -227,7 +227,7 @@ class HostLifecycleTest {
             Shards shards = context.getBean(Shards.class);
             databases.add(shards.database);
             propose(shards.node);
-            var unusedSave = shards.node.takeSnapshot();
+            var _ = shards.node.takeSnapshot();
             shards.database.saving.await();
         });
 
@@ -402,7 +402,7 @@ class HostLifecycleTest {
                         }
                     });
 
-                    var unusedStop = node.stop();
+                    var _ = node.stop();
 
                     assertThat(closed.await(2, TimeUnit.MINUTES)).isTrue();
                 });
@@ -424,7 +424,7 @@ class HostLifecycleTest {
                         System.exit(EXIT_CODE);
                     }
                 });
-                var unusedStop = node.stop();
+                var _ = node.stop();
                 new CountDownLatch(1).await();
             });
         }

@@ -63,7 +63,7 @@ class JangadaAutoConfigurationTest {
 
         @Override
         public void destroy() {
-            long unused = count();
+            long _ = count();
         }
     }
 

@@ -131,7 +131,7 @@ public final class AdminClient {
         run(group,
                 new Job<>("leader", survey -> survey.leader(group),
                         left -> new AdminCall(AdminCall.Verb.TRANSFER, 0, target, "", left),
-                        FieldReader::rest, ignored -> Optional.empty()));
+                        FieldReader::rest, _ -> Optional.empty()));
     }
 
     /** See {@link RaftNode#takeSnapshot}. */
@@ -155,7 +155,7 @@ public final class AdminClient {
         return run(group,
                 new Job<>("member", survey -> survey.latest(group),
                         left -> new AdminCall(AdminCall.Verb.COMPARE, left),
-                        AdminAnswers::comparison, ignored -> Optional.empty()));
+                        AdminAnswers::comparison, _ -> Optional.empty()));
     }
 
     /**
@@ -259,7 +259,7 @@ public final class AdminClient {
         return new Job<>("member " + Long.toHexString(member),
                 survey -> survey.members(group).stream()
                         .filter(one -> one.status().memberId() == member).findFirst(),
-                ignored -> call, result, ignored -> Optional.empty());
+                _ -> call, result, _ -> Optional.empty());
     }
 
     private <T> T run(long group, Job<T> job) throws AdminException, InterruptedException {
@@ -295,7 +295,7 @@ public final class AdminClient {
         try {
             return survey(AdminCall.Verb.SHOW, group,
                     Stream.concat(seeds.stream(), before.hosts().values().stream()).toList());
-        } catch (AdminException silent) {
+        } catch (AdminException _) {
             return before;
         }
     }

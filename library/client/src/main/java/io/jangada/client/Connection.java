@@ -100,11 +100,11 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             case ClientMessage.Welcome accepted -> handleWelcome(accepted);
             case ClientMessage.Rejection(String reason) -> end(Failure.REJECTED, reason);
             case ClientMessage.Reply reply -> handleReply(reply);
-            case ClientMessage.Working ignored -> {
+            case ClientMessage.Working _ -> {
             }
-            case ClientMessage.Hello ignored -> end(Failure.REJECTED,
+            case ClientMessage.Hello _ -> end(Failure.REJECTED,
                     "the other end is not a Jangada ClientService; check the address");
-            case ClientMessage.Request ignored -> end(Failure.REJECTED,
+            case ClientMessage.Request _ -> end(Failure.REJECTED,
                     "the other end is not a Jangada ClientService; check the address");
         }
     }

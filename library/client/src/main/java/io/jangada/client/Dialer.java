@@ -79,7 +79,7 @@ record Dialer(IoThreads threads, long clusterId, @Nullable Tls tls, long attempt
             try {
                 List<InetAddress> all = List.of(names.lookUp(name.host()));
                 threads.maybeExecute(() -> found.accept(all));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 threads.maybeExecute(() -> found.accept(List.of()));
             }
         });

@@ -56,7 +56,7 @@ final class Hosts {
             dialer.lookUp(seed, all -> {
                 lookingUp.remove(seed);
                 Map<InetAddress, Host> others = behindSeeds.computeIfAbsent(seed,
-                        ignored -> new LinkedHashMap<>());
+                        _ -> new LinkedHashMap<>());
                 others.entrySet().removeIf(other -> !all.contains(other.getKey())
                         && !other.getValue().hasConnection());
                 // An address of the other IP version usually leads to a host that has one of this version too.
@@ -81,7 +81,7 @@ final class Hosts {
         if (byAddress.size() >= Placement.HOSTS_MAX && !byAddress.containsKey(address)) {
             forgetOne();
         }
-        return byAddress.computeIfAbsent(address, ignored -> new Host(address, null, dialer));
+        return byAddress.computeIfAbsent(address, _ -> new Host(address, null, dialer));
     }
 
     private void forgetOne() {

@@ -51,7 +51,7 @@ final class Requests {
     }
 
     private RemoteGroup group(long id) {
-        RemoteGroup group = groups.computeIfAbsent(id, ignored -> {
+        RemoteGroup group = groups.computeIfAbsent(id, _ -> {
             Route route = new Route(id, hosts);
             return new RemoteGroup(dialer, route, new ClientSession(dialer, route));
         });

@@ -14,7 +14,7 @@ final class SingleAttempt implements Pending {
     /** Completes {@code outcome}, and then calls {@code ended} with a result that only says that the request is over. */
     SingleAttempt(Host host, Route route, Operation operation, CompletableFuture<Outcome> outcome,
             Consumer<CallResult> ended) {
-        attempt = new Attempt(host, route, operation, (ignored, answer) -> {
+        attempt = new Attempt(host, route, operation, (_, answer) -> {
             outcome.complete(answer);
             ended.accept(new CallResult.Unknown(
                     "internal placeholder: the caller has already received the result of this request"));

@@ -137,7 +137,7 @@ class ClientServiceTest {
     void hostDropsAnswersThatAClientDoesNotRead() throws IOException {
         var group = hosts.begin(1, 1).get(0);
         Bytes answer = Bytes.wrap(new byte[1 << 20]);
-        hosts.get(1).service().serve(group.node(), group.counter(), query -> answer);
+        hosts.get(1).service().serve(group.node(), group.counter(), _ -> answer);
         applied(hosts.client().call(1, ADD));
         long next = ((ReadResult.Ready) group.node().readIndex().join()).index() + 1;
         RawClient deaf = raw().greet();
@@ -163,7 +163,7 @@ class ClientServiceTest {
         Bytes query = Bytes.wrap(new byte[1 << 20]);
 
         var reads = IntStream.range(0, 20)
-                .mapToObj(ignored -> client.read(1, Consistency.atLeast(0), query)).toList();
+                .mapToObj(_ -> client.read(1, Consistency.atLeast(0), query)).toList();
 
         assertThat(reads).map(CompletableFuture::join)
                 .allMatch(answer -> answer instanceof ReadAnswer.Answered answered
@@ -231,7 +231,7 @@ class ClientServiceTest {
         applied(client.call(1, ADD));
 
         var open = IntStream.range(0, 16)
-                .mapToObj(ignored -> client.read(1, NEVER, Bytes.wrap(new byte[1 << 20]))).toList();
+                .mapToObj(_ -> client.read(1, NEVER, Bytes.wrap(new byte[1 << 20]))).toList();
 
         assertRefused(client.call(1, ADD), Refusal.OVERLOADED, "limit of 16 ");
         assertThat(applied(client.call(2, ADD))).isOne();

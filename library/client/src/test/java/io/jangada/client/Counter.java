@@ -28,7 +28,7 @@ final class Counter implements MemoryState<Bytes>, ResultCodec<Bytes> {
     }
 
     CompletableFuture<Boolean> reaching(long value) {
-        return reached.computeIfAbsent(value, ignored -> new CompletableFuture<>());
+        return reached.computeIfAbsent(value, _ -> new CompletableFuture<>());
     }
 
     @Override

@@ -115,7 +115,7 @@ class ExactlyOnceTest {
         Counter counter = hosts.begin(1, 1).get(0).counter();
         RaftClient client = hosts.client();
         var calls = new ArrayList<>(List.of(appliedWithoutAnswer(client, counter)));
-        IntStream.range(0, Session.OPEN_MAX).forEach(ignored -> calls.add(client.call(1, ADD)));
+        IntStream.range(0, Session.OPEN_MAX).forEach(_ -> calls.add(client.call(1, ADD)));
 
         assertRefused(client.call(1, ADD, Duration.ofMillis(1)), Refusal.UNAVAILABLE,
                 "behind 1024");

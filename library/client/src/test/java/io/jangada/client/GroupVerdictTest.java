@@ -227,7 +227,7 @@ class GroupVerdictTest {
     }
 
     private View view(long id) {
-        return views.computeIfAbsent(id, ignored -> new View());
+        return views.computeIfAbsent(id, _ -> new View());
     }
 
     private GroupVerdict verdict() {

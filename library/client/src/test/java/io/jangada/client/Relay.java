@@ -19,7 +19,7 @@ final class Relay implements TcpProxy.Filter, AutoCloseable {
     Relay(HostPort target) throws IOException {
         proxy = new TcpProxy(0, target.port(), connection -> {
             connectionCount.incrementAndGet();
-            connection.forward(16 << 10, this, (piece, count) -> !losesAnswers);
+            connection.forward(16 << 10, this, (_, _) -> !losesAnswers);
         });
     }
 

@@ -54,7 +54,7 @@ class RoutingTest {
         assertThat(hosts.get(3).relay().requestBytes()).isGreaterThan(before);
 
         hosts.get(3).relay().loseAnswers();
-        var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
+        var calls = IntStream.range(0, 200).mapToObj(_ -> client.call(1, ADD)).toList();
         groups.getLast().counter().reaching(4).join();
         hosts.get(3).kill();
 
@@ -75,7 +75,7 @@ class RoutingTest {
         applied(client.call(1, ADD));
 
         hosts.get(3).relay().loseAnswers();
-        var calls = IntStream.range(0, 200).mapToObj(ignored -> client.call(1, ADD)).toList();
+        var calls = IntStream.range(0, 200).mapToObj(_ -> client.call(1, ADD)).toList();
         groups.getLast().counter().reaching(3).join();
         if (closesPortFirst) {
             hosts.get(3).service().close();

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public interface Courier {
     /** Delivers everything at once and in order. */
-    Courier PROMPT = (parcel, deliver, lose) -> deliver.run();
+    Courier PROMPT = (_, deliver, _) -> deliver.run();
 
     /**
      * A message on its way. Immutable.

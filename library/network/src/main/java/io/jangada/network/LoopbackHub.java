@@ -82,7 +82,7 @@ public final class LoopbackHub {
 
     /** Like {@link #heal}, for a caller that {@linkplain #connect connects} the members itself. */
     public void healLinks() {
-        List<Link> unused = reopen();
+        List<Link> _ = reopen();
     }
 
     private synchronized List<Link> reopen() {

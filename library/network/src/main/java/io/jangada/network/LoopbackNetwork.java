@@ -71,7 +71,7 @@ final class LoopbackNetwork implements Network {
         }
         var unreachable = new Unreachable(group, message.to());
         synchronized (this) {
-            Counts peer = counts.computeIfAbsent(message.to(), ignored -> new Counts());
+            Counts peer = counts.computeIfAbsent(message.to(), _ -> new Counts());
             peer.count(sent ? peer.sent : peer.dropped, bytes);
             if (sent) {
                 told.remove(unreachable);
@@ -156,7 +156,7 @@ final class LoopbackNetwork implements Network {
         executor.execute(() -> ifStarted(to -> {
             boolean taken = to.receive(group, message);
             synchronized (this) {
-                Counts peer = counts.computeIfAbsent(from, ignored -> new Counts());
+                Counts peer = counts.computeIfAbsent(from, _ -> new Counts());
                 peer.count(taken ? peer.received : peer.refused, bytes);
             }
         }));
@@ -173,7 +173,7 @@ final class LoopbackNetwork implements Network {
             Optional<SnapshotSink> sink = to.openSnapshot(group, from,
                     new SnapshotOffer(header, source.totalBytes(), source.contentId()));
             return sink.isPresent() && copy(from, source, sink.get());
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -193,7 +193,7 @@ final class LoopbackNetwork implements Network {
                 position += size;
             }
             return sink.complete();
-        } catch (IOException failed) {
+        } catch (IOException _) {
             sink.abort();
             return false;
         }

@@ -30,7 +30,7 @@ public final class RecordingListener implements NetworkListener {
     /** Notes that arrived. */
     public final BlockingQueue<Bytes> notes = new LinkedBlockingQueue<>();
     /** Receives the reply callback of each note. */
-    public volatile Consumer<Consumer<Bytes>> onNote = ignored -> {};
+    public volatile Consumer<Consumer<Bytes>> onNote = _ -> {};
     /** The peers that connected. */
     public final BlockingQueue<Long> connected = new LinkedBlockingQueue<>();
     /** The peers whose process has ended. */
@@ -48,7 +48,7 @@ public final class RecordingListener implements NetworkListener {
     /** How many sinks were opened. */
     public final AtomicInteger opened = new AtomicInteger();
     /** Runs when a peer connects. */
-    public volatile LongConsumer onConnected = ignored -> {};
+    public volatile LongConsumer onConnected = _ -> {};
     /** Whether messages are refused. */
     public volatile boolean busy;
     /** Whether snapshots are refused. */

@@ -124,7 +124,7 @@ final class MembershipChanges {
                     raft.config().maxInflightMessages(), raft.config().maxInflightBytes());
             boolean same = restored.config().toConfState().isEquivalentTo(confState);
             return same ? Optional.of(restored) : Optional.empty();
-        } catch (ConfChangeException ignored) {
+        } catch (ConfChangeException _) {
             return Optional.empty();
         }
     }
@@ -177,11 +177,11 @@ final class MembershipChanges {
         var leave = new ConfChange.V2(ConfChangeTransition.AUTO, List.of(), Bytes.EMPTY);
         Entry entry = Entry.proposed(leave.entryType(), Bytes.EMPTY);
         switch (raft.propose(new Message.Propose(raft.id(), raft.id(), List.of(entry)))) {
-            case ProposeOutcome.Appended ignored -> raft.tracer()
+            case ProposeOutcome.Appended _ -> raft.tracer()
                     .leavingJoint(raft.tracker().config());
-            case ProposeOutcome.Forwarded ignored -> throw new InvariantViolation(
+            case ProposeOutcome.Forwarded _ -> throw new InvariantViolation(
                     "member " + raft.id() + " forwarded a proposal although it is the leader");
-            case ProposeOutcome.Dropped ignored -> raft.tracer()
+            case ProposeOutcome.Dropped _ -> raft.tracer()
                     .leavingJointDropped(raft.tracker().config());
         }
     }

@@ -49,21 +49,21 @@ final class MessageCheck {
 
     private static boolean maySayToItself(Message message) {
         return switch (message) {
-            case Message.Propose ignored -> true;
-            case Message.AppendResponse ignored -> true;
-            case Message.VoteResponse ignored -> true;
-            case Message.PreVoteResponse ignored -> true;
-            case Message.ReadIndexRequest ignored -> true;
-            case Message.TransferLeader ignored -> true;
-            case Message.AppendRequest ignored -> false;
-            case Message.AppendReject ignored -> false;
-            case Message.VoteRequest ignored -> false;
-            case Message.PreVoteRequest ignored -> false;
-            case Message.InstallSnapshot ignored -> false;
-            case Message.Heartbeat ignored -> false;
-            case Message.HeartbeatResponse ignored -> false;
-            case Message.ReadIndexResponse ignored -> false;
-            case Message.TimeoutNow ignored -> false;
+            case Message.Propose _ -> true;
+            case Message.AppendResponse _ -> true;
+            case Message.VoteResponse _ -> true;
+            case Message.PreVoteResponse _ -> true;
+            case Message.ReadIndexRequest _ -> true;
+            case Message.TransferLeader _ -> true;
+            case Message.AppendRequest _ -> false;
+            case Message.AppendReject _ -> false;
+            case Message.VoteRequest _ -> false;
+            case Message.PreVoteRequest _ -> false;
+            case Message.InstallSnapshot _ -> false;
+            case Message.Heartbeat _ -> false;
+            case Message.HeartbeatResponse _ -> false;
+            case Message.ReadIndexResponse _ -> false;
+            case Message.TimeoutNow _ -> false;
         };
     }
 
@@ -74,18 +74,18 @@ final class MessageCheck {
             case Message.AppendResponse m -> number(m.index());
             case Message.AppendReject m -> isOutOfRange(m.index()) ? OUT_OF_RANGE : id(m.hint());
             case Message.VoteRequest m -> id(m.last());
-            case Message.VoteResponse ignored -> null;
+            case Message.VoteResponse _ -> null;
             case Message.PreVoteRequest m -> id(m.last());
-            case Message.PreVoteResponse ignored -> null;
+            case Message.PreVoteResponse _ -> null;
             case Message.InstallSnapshot m -> snapshot(m);
             case Message.Heartbeat m -> isOutOfRange(m.commit())
                     ? OUT_OF_RANGE
                     : number(m.readPosition());
             case Message.HeartbeatResponse m -> number(m.readPosition());
-            case Message.ReadIndexRequest ignored -> null;
+            case Message.ReadIndexRequest _ -> null;
             case Message.ReadIndexResponse m -> number(m.index());
-            case Message.TransferLeader ignored -> null;
-            case Message.TimeoutNow ignored -> null;
+            case Message.TransferLeader _ -> null;
+            case Message.TimeoutNow _ -> null;
         };
     }
 

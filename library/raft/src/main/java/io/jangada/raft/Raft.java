@@ -415,22 +415,22 @@ final class Raft {
 
     private static StepOutcome stepOutcome(ProposeOutcome outcome) {
         return switch (outcome) {
-            case ProposeOutcome.Appended ignored -> StepOutcome.ACCEPTED;
-            case ProposeOutcome.Forwarded ignored -> StepOutcome.ACCEPTED;
+            case ProposeOutcome.Appended _ -> StepOutcome.ACCEPTED;
+            case ProposeOutcome.Forwarded _ -> StepOutcome.ACCEPTED;
             case ProposeOutcome.Dropped dropped -> new StepOutcome.Dropped(dropped.reason());
         };
     }
 
     private static StepOutcome stepOutcome(ReadOutcome outcome) {
         return switch (outcome) {
-            case ReadOutcome.Accepted ignored -> StepOutcome.ACCEPTED;
+            case ReadOutcome.Accepted _ -> StepOutcome.ACCEPTED;
             case ReadOutcome.Dropped dropped -> new StepOutcome.Dropped(dropped.reason());
         };
     }
 
     private static StepOutcome stepOutcome(TransferOutcome outcome) {
         return switch (outcome) {
-            case TransferOutcome.Accepted ignored -> StepOutcome.ACCEPTED;
+            case TransferOutcome.Accepted _ -> StepOutcome.ACCEPTED;
             case TransferOutcome.Dropped dropped -> new StepOutcome.Dropped(dropped.reason());
         };
     }
@@ -439,7 +439,7 @@ final class Raft {
     void step(LocalEvent event) {
         switch (event) {
             case LocalEvent.Released released -> {
-                var ignored = step(released.response());
+                var _ = step(released.response());
             }
             case LocalEvent.StorageAppended appended -> storageEvents.handleAppended(appended);
             case LocalEvent.StorageApplied applied -> storageEvents
@@ -447,8 +447,8 @@ final class Raft {
             case LocalEvent.Unreachable unreachable -> role.handleUnreachable(unreachable.peer());
             case LocalEvent.SnapshotReport report -> role.handleSnapshotReport(report.peer(),
                     report.delivered());
-            case LocalEvent.Campaign ignored -> election.start(Election.Cause.TIMEOUT);
-            case LocalEvent.ForgetLeader ignored -> role.forgetLeader();
+            case LocalEvent.Campaign _ -> election.start(Election.Cause.TIMEOUT);
+            case LocalEvent.ForgetLeader _ -> role.forgetLeader();
             case LocalEvent.Abstain(boolean now) -> abstain(now);
             case LocalEvent.PeerForgot(long peer) -> role.handlePeerForgot(peer);
             case LocalEvent.PeerFull(long peer, boolean full) -> role.handlePeerFull(peer, full);

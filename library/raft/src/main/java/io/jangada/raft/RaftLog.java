@@ -100,7 +100,7 @@ final class RaftLog {
         }
         try {
             return storage.term(index);
-        } catch (CompactedException | UnavailableException ignored) {
+        } catch (CompactedException | UnavailableException _) {
             return UNKNOWN_TERM;
         }
     }
@@ -251,7 +251,7 @@ final class RaftLog {
         try {
             return slice(applying + 1, appliable(allowUnstable) + 1,
                     applyingBytesMax - applyingBytes);
-        } catch (CompactedException ignored) {
+        } catch (CompactedException _) {
             throw new InvariantViolation(
                     "log entry " + (applying + 1) + " was compacted before it was applied");
         }
@@ -302,7 +302,7 @@ final class RaftLog {
     private List<Entry> entriesForScan(long from) {
         try {
             return slice(from, committed + 1, applyingBytesMax);
-        } catch (CompactedException ignored) {
+        } catch (CompactedException _) {
             throw new InvariantViolation(
                     "log entry " + from + " was compacted before it was applied");
         }

@@ -178,21 +178,21 @@ public final class RawNode {
 
     private static boolean isResponse(Message message) {
         return switch (message) {
-            case Message.AppendResponse ignored -> true;
-            case Message.AppendReject ignored -> true;
-            case Message.VoteResponse ignored -> true;
-            case Message.PreVoteResponse ignored -> true;
-            case Message.HeartbeatResponse ignored -> true;
-            case Message.ReadIndexResponse ignored -> true;
-            case Message.Propose ignored -> false;
-            case Message.AppendRequest ignored -> false;
-            case Message.VoteRequest ignored -> false;
-            case Message.PreVoteRequest ignored -> false;
-            case Message.InstallSnapshot ignored -> false;
-            case Message.Heartbeat ignored -> false;
-            case Message.ReadIndexRequest ignored -> false;
-            case Message.TransferLeader ignored -> false;
-            case Message.TimeoutNow ignored -> false;
+            case Message.AppendResponse _ -> true;
+            case Message.AppendReject _ -> true;
+            case Message.VoteResponse _ -> true;
+            case Message.PreVoteResponse _ -> true;
+            case Message.HeartbeatResponse _ -> true;
+            case Message.ReadIndexResponse _ -> true;
+            case Message.Propose _ -> false;
+            case Message.AppendRequest _ -> false;
+            case Message.VoteRequest _ -> false;
+            case Message.PreVoteRequest _ -> false;
+            case Message.InstallSnapshot _ -> false;
+            case Message.Heartbeat _ -> false;
+            case Message.ReadIndexRequest _ -> false;
+            case Message.TransferLeader _ -> false;
+            case Message.TimeoutNow _ -> false;
         };
     }
 

@@ -73,7 +73,7 @@ final class Replicator {
         List<Entry> entries;
         try {
             entries = nextEntries(peer, progress);
-        } catch (CompactedException ignored) {
+        } catch (CompactedException _) {
             return sendSnapshot(peer, progress);
         }
         if (entries.isEmpty() && empty == Empty.SKIP) {
@@ -121,7 +121,7 @@ final class Replicator {
         Snapshot snapshot;
         try {
             snapshot = raft.log().snapshot();
-        } catch (SnapshotTemporarilyUnavailableException ignored) {
+        } catch (SnapshotTemporarilyUnavailableException _) {
             tracer.snapshotNotAvailable(peer);
             return false;
         }

@@ -165,7 +165,7 @@ final class HostileClusterTest {
         ConfChangeCodec.decode(entry.type(), entry.data()).ifPresent(change -> {
             try {
                 member.confState = member.core.applyConfChange(change);
-            } catch (IllegalArgumentException ignored) {
+            } catch (IllegalArgumentException _) {
                 // Forged; an application would reject it on every member.
                 assertThat(entry.type()).isNotEqualTo(EntryType.NORMAL);
             }
@@ -208,7 +208,7 @@ final class HostileClusterTest {
         try {
             member.storage.createSnapshot(applied, member.confState, Bytes.EMPTY);
             member.storage.compact(applied);
-        } catch (SnapshotOutOfDateException | CompactedException ignored) {
+        } catch (SnapshotOutOfDateException | CompactedException _) {
             // Nothing new since the last time.
         }
     }

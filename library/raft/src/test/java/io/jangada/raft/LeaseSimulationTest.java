@@ -111,7 +111,7 @@ final class LeaseSimulationTest {
             member.nextTick = now + TICK / member.rate;
         }
         if (random.nextInt(20) == 0) {
-            var ignored = node.tryPropose("x");
+            var _ = node.tryPropose("x");
         }
         if (random.nextInt(400) == 0) {
             node.raft.transferRequests().begin(1 + random.nextInt(3));

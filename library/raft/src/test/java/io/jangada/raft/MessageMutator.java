@@ -95,7 +95,7 @@ final class MessageMutator {
             case Long number -> near(number);
             case Boolean flag -> !flag;
             case EntryId id -> new EntryId(near(id.term()), near(id.index()));
-            case Bytes ignored -> bytes();
+            case Bytes _ -> bytes();
             case Snapshot snapshot -> snapshot(snapshot.index());
             case List<?> list -> random.nextBoolean() && !list.isEmpty()
                     ? list.subList(1, list.size())

@@ -20,7 +20,7 @@ final class RecordedTracer {
     RaftTracer tracer() {
         Class<?>[] tracer = {RaftTracer.class};
         return (RaftTracer) Proxy.newProxyInstance(RaftTracer.class.getClassLoader(), tracer,
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     var line = new StringBuilder(method.getName());
                     for (Object argument : arguments == null ? new Object[0] : arguments) {
                         line.append(' ').append(text(argument));

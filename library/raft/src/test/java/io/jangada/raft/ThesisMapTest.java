@@ -56,7 +56,7 @@ class ThesisMapTest {
         try {
             return Arrays.stream(Class.forName(type).getDeclaredMethods())
                     .anyMatch(each -> each.getName().equals(method) && isTest(each) == test);
-        } catch (ClassNotFoundException ignored) {
+        } catch (ClassNotFoundException _) {
             return false;
         }
     }

@@ -101,7 +101,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     @Override
     public boolean isPersistent() {
         SessionSearch.reached(setup);
-        boolean unusedKind = machine.isPersistent(); // The host finds a DirectoryStateMachine by this call.
+        boolean _ = machine.isPersistent(); // The host finds a DirectoryStateMachine by this call.
         return machine instanceof StagedStateMachine;
     }
 

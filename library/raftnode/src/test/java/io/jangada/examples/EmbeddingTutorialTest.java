@@ -120,7 +120,7 @@ class EmbeddingTutorialTest {
         public Optional<Integer> apply(Bytes command) {
             try {
                 return Optional.of(stock.apply(command));
-            } catch (RuntimeException bug) {
+            } catch (RuntimeException _) {
                 return Optional.empty();
             }
         }
@@ -420,7 +420,7 @@ class EmbeddingTutorialTest {
                 .skippedEntries(Set.of(new EntryId(term, index)))
                 .build();
         RaftNode<Integer> again = open(1).start(repaired, new MemoryStateMachine<>(new Stock()));
-        again.addObserver(ending(ignored -> {}));
+        again.addObserver(ending(_ -> {}));
         assertThat(tell(again.propose(Bytes.utf8("pears 2")).join())).isEqualTo("now 2");
     }
 

@@ -115,7 +115,7 @@ class AgreedSessionsTest {
     @Test
     void wrapperThatAnswersIsPersistentItselfIsRefused() throws IOException {
         Program program = program(false).withSessions(MANY);
-        program.wrapper = program.wrapper.andThen(inner -> proxy((ignored, method,
+        program.wrapper = program.wrapper.andThen(inner -> proxy((_, method,
                 arguments) -> method.getName().equals("isPersistent")
                         ? false
                         : method.invoke(inner, arguments)));
@@ -130,7 +130,7 @@ class AgreedSessionsTest {
     @Test
     void wrapperWithItsOwnThreadStopsAtItsFirstCommand() throws IOException {
         Program program = program(false).withSessions(MANY).start(1, 2);
-        program.wrapper = program.wrapper.andThen(inner -> proxy((ignored, method, arguments) -> {
+        program.wrapper = program.wrapper.andThen(inner -> proxy((_, method, arguments) -> {
             var call = new FutureTask<>(() -> method.invoke(inner, arguments));
             new Thread(call).start();
             return call.get();

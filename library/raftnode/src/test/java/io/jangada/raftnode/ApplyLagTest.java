@@ -143,7 +143,7 @@ final class ApplyLagTest {
         for (long member : members) {
             cluster.stalls.stallApplies(member, true);
         }
-        CompletableFuture<?> unusedEnd = cluster.node(leader).propose(Journal.line("waits"));
+        CompletableFuture<?> _ = cluster.node(leader).propose(Journal.line("waits"));
         cluster.loops.runFor(STEP);
     }
 

@@ -38,9 +38,9 @@ class ApplyProgressTest {
     void eachCommandIsProgress(int slowPass) {
         hosts.journal(1, 1).readNextBatch(batch -> {
             for (int pass = 1; pass < slowPass; pass++) {
-                batch.forEach(command -> {});
+                batch.forEach(_ -> {});
             }
-            batch.forEach(command -> step());
+            batch.forEach(_ -> step());
         });
 
         inOneTask(1, this::propose);
@@ -77,7 +77,7 @@ class ApplyProgressTest {
     void endlessRetriesAreNoProgress(int commandCount) {
         hosts.journal(1, 1).readNextBatch(batch -> {
             while (stepCount < STEP_COUNT) {
-                batch.subList(0, commandCount).forEach(command -> {});
+                batch.subList(0, commandCount).forEach(_ -> {});
                 step();
             }
         });
@@ -92,7 +92,7 @@ class ApplyProgressTest {
     void groupThatGetsNoThreadBesideABusyOneHandsOver() {
         hosts.journal(1, 1).readNextBatch(batch -> {
             hosts.write(3, 2, "waits on host 1");
-            batch.forEach(command -> step());
+            batch.forEach(_ -> step());
             assertThat(hosts.node(1, 2).details().problems()).extracting(GroupProblem::kind)
                     .containsExactly(GroupProblem.APPLY_BLOCKED);
         });
@@ -107,7 +107,7 @@ class ApplyProgressTest {
     @ValueSource(longs = {2, 3})
     void memberThatKeepsUpSucceedsBeforeABusyOne(long busy) {
         hosts.journal(busy, 1).readNextBatch(batch -> {
-            batch.forEach(command -> step());
+            batch.forEach(_ -> step());
             cluster.result(hosts.host(1).closeAsync());
         });
 

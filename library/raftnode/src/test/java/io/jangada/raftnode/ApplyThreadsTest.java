@@ -68,11 +68,11 @@ final class ApplyThreadsTest {
         single.loops.runFor(Duration.ofSeconds(1));
         single.stalls.stallApplies(1, true);
         for (int i = 0; i < 10; i++) {
-            CompletableFuture<?> unused = single.node(1).propose(LINE);
+            CompletableFuture<?> _ = single.node(1).propose(LINE);
             single.loops.runFor(Duration.ofMillis(1));
         }
         CompletableFuture<Integer> before = other.propose(LINE)
-                .thenApply(ignored -> single.journal(1).batches());
+                .thenApply(_ -> single.journal(1).batches());
         single.loops.runFor(Duration.ofMillis(1));
 
         single.stalls.stallApplies(1, false);
@@ -116,9 +116,9 @@ final class ApplyThreadsTest {
         addLearner(state);
         write(10);
 
-        cluster.loses = parcel -> true;
+        cluster.loses = _ -> true;
         write(20);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         cluster.await(() -> state.count == cluster.journal(1).lines().size(), "the second restore");
         assertThat(callers).containsExactly(first, second);

@@ -221,7 +221,7 @@ class CallersMistakesTest {
         try (LogLines log = new LogLines();
                 RaftHost elsewhere = RaftHost.builder(7, 1, another)
                         .listen(List.of(new HostPort("127.0.0.1", 0))).open()) {
-            RaftNode<Integer> unused = elsewhere.start(GroupConfig.builder(1, GroupStart.NEW,
+            RaftNode<Integer> _ = elsewhere.start(GroupConfig.builder(1, GroupStart.NEW,
                     List.of(Member.of(1, "127.0.0.1:1"))).build(), new Journal());
             assertThat(log.beginningWith("member 1 listens at")).singleElement().asString()
                     .contains("connect to it at [127.0.0.1:1]", "correct RaftHostBuilder.listen");
@@ -231,7 +231,7 @@ class CallersMistakesTest {
     @Test
     void aGroupThatOnlyOthersHaveIsNamed() throws Exception {
         Cluster cluster = Cluster.of(2);
-        Cluster.Running unused = cluster.startGroup(1, 5, GroupStart.NEW);
+        Cluster.Running _ = cluster.startGroup(1, 5, GroupStart.NEW);
         try (LogLines log = new LogLines()) {
             cluster.loops.runFor(Duration.ofSeconds(30));
             assertThat(log.beginningWith("peer 1 runs group 5, which is not started on member 2"))

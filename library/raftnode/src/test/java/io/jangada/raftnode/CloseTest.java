@@ -40,7 +40,7 @@ class CloseTest {
         EventLoop link = cluster.loops.loop("link", thrown -> {
             throw new AssertionError(thrown);
         });
-        cluster.courier = (parcel, deliver, lose) -> link.schedule(deliver, Duration
+        cluster.courier = (parcel, deliver, _) -> link.schedule(deliver, Duration
                 .ofMillis(parcel.from() == distant || parcel.to() == distant ? 100 : 1).toNanos());
         cluster.write(distant, "second");
         cluster.write(leader, "third");
@@ -90,7 +90,7 @@ class CloseTest {
 
         for (int millis = 0; millis < 4_000; millis += 10) {
             if (millis == 1_000 || millis == 1_300) {
-                var unusedEnd = cluster.running(cluster.node(5).status().leader()).host()
+                var _ = cluster.running(cluster.node(5).status().leader()).host()
                         .closeAsync();
             }
             results.add(cluster.node(5).propose(Journal.line("more")));
@@ -123,7 +123,7 @@ class CloseTest {
 
         var closed = cluster.running(leader).host().closeAsync();
         for (int millis = 0; millis <= 3_400; millis += 100) {
-            var unusedResult = cluster.node(follower).propose(Journal.line("more"));
+            var _ = cluster.node(follower).propose(Journal.line("more"));
             cluster.loops.runFor(Duration.ofMillis(100));
         }
 
@@ -137,7 +137,7 @@ class CloseTest {
             throw new AssertionError(thrown);
         });
         long begunNanos = cluster.loops.clock().nanos();
-        cluster.courier = (parcel, deliver, lose) -> {
+        cluster.courier = (parcel, deliver, _) -> {
             boolean isFar = parcel.from() == far || parcel.to() == far;
             long stallNanos = Duration.ofMillis(isFar ? farStallMillis : nearStallMillis).toNanos()
                     - (cluster.loops.clock().nanos() - begunNanos);

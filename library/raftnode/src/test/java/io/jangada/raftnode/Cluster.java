@@ -39,9 +39,9 @@ final class Cluster {
     final VirtualEventLoops loops = new VirtualEventLoops();
     final StalledForces stalls = new StalledForces(loops);
     /** Gets every message as it is sent. */
-    Consumer<Message> overhears = message -> {};
+    Consumer<Message> overhears = _ -> {};
     /** Which parcels are lost. */
-    Predicate<Courier.Parcel> loses = parcel -> false;
+    Predicate<Courier.Parcel> loses = _ -> false;
     /** Carries the other parcels. */
     Courier courier = Courier.PROMPT;
     final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> {
@@ -101,7 +101,7 @@ final class Cluster {
 
     /** Opens the host of a member that does not run, without a group. */
     RaftHost open(long id) throws IOException {
-        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> MemoryDisk.withWindowsRules());
+        MemoryDisk disk = disks.computeIfAbsent(id, _ -> MemoryDisk.withWindowsRules());
         stalls.watch(id, disk);
         peers.put(id, new KnownPeers(hub.join(id, wires)));
         return hostOptions.apply(RaftHost.builder(7, id, Path.of("/member")))
@@ -146,7 +146,7 @@ final class Cluster {
         running.remove(id);
         disk(id).crash();
         member.host().network().close();
-        CompletableFuture<?> unusedEnd = member.node().stop();
+        CompletableFuture<?> _ = member.node().stop();
         loops.runFor(Duration.ofMillis(1));
         disk(id).restart(Tear.LOSE_ALL);
     }

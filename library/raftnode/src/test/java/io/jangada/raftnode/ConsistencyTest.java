@@ -131,7 +131,7 @@ class ConsistencyTest {
         cluster.loops.runFor(INSTANT);
         CompletableFuture<QueryResult<List<String>>> before = ask(cluster, 1,
                 Consistency.atLeast(0));
-        CompletableFuture<?> unusedStop = cluster.node(1).stop();
+        CompletableFuture<?> _ = cluster.node(1).stop();
         CompletableFuture<QueryResult<List<String>>> after = ask(cluster, 1,
                 Consistency.atLeast(0));
         cluster.loops.runFor(INSTANT);

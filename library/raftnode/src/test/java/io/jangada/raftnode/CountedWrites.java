@@ -17,7 +17,7 @@ final class CountedWrites {
 
     Disk around(Disk disk) {
         return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(),
-                new Class<?>[]{Disk.class}, (ignored, method, arguments) -> {
+                new Class<?>[]{Disk.class}, (_, method, arguments) -> {
                     Object result = call(disk, method, arguments);
                     return result instanceof DiskFile file
                             && !((Path) arguments[0]).startsWith("/member/wal")
@@ -28,7 +28,7 @@ final class CountedWrites {
 
     private Object counting(DiskFile file) {
         return Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{DiskFile.class},
-                (ignored, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (method.getName().equals("write")) {
                         bytes += ((ByteBuffer) arguments[0]).remaining();
                     }

@@ -61,7 +61,7 @@ class DamageCampaignTest {
                 try {
                     restart(id);
                     return;
-                } catch (IOException stillFailing) {
+                } catch (IOException _) {
                     cluster.peers(id).close();
                     cluster.loops.runFor(Duration.ofSeconds(1));
                 }
@@ -170,7 +170,7 @@ class DamageCampaignTest {
             trial.write(5);
             long failing = trial.someone();
             trial.cluster.disk(failing).failForces(1 + trial.random.nextInt(3));
-            CompletableFuture<?> unusedFlight = trial.cluster.node(failing)
+            CompletableFuture<?> _ = trial.cluster.node(failing)
                     .propose(Journal.line("in flight"));
             try {
                 trial.cluster.await(() -> trial.cluster.node(failing).status().stopped(),
@@ -196,12 +196,12 @@ class DamageCampaignTest {
             trial.write(5);
             long failing = trial.someone();
             trial.cluster.disk(failing).failForces(1 + trial.random.nextInt(3));
-            CompletableFuture<?> unusedFlight = trial.cluster.node(failing)
+            CompletableFuture<?> _ = trial.cluster.node(failing)
                     .propose(Journal.line("in flight"));
             try {
                 trial.cluster.await(() -> trial.cluster.node(failing).status().stopped(),
                         "stops");
-                Duration ignored = trial.cluster.stop(failing);
+                Duration _ = trial.cluster.stop(failing);
                 trial.write(trial.random.nextInt(5));
                 trial.openAgain(failing);
                 trial.check();

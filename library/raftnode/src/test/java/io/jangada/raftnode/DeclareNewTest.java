@@ -207,7 +207,7 @@ class DeclareNewTest {
         replaceDisks();
         start(ALL, 2, 3);
 
-        hosts.cluster.peers(1).losesNote = note -> false;
+        hosts.cluster.peers(1).losesNote = _ -> false;
         hosts.host(1).network().sendNote(2, delayed.get(0));
 
         assertStillWaits();

@@ -63,7 +63,7 @@ class DirectoryFaultsTest {
             assertThat(only.node().status().firstIndex()).isEqualTo(2);
             assertThat(only.saves()).hasSize(1);
 
-            only.state.afterSave = ignored -> {};
+            only.state.afterSave = _ -> {};
             group.pass(9);
             assertThat(only.state.saveCount).isOne();
             group.await(() -> only.node().status().firstIndex() > 2);

@@ -112,7 +112,7 @@ class DirectorySpaceTest {
             Peer only = group.leader();
             Path part = Files.createDirectories(
                     only.directory().resolve("snap/0000000000000001.files/0000000000000007"));
-            only.state.beforeLoad = ignored -> assertThat(part).doesNotExist();
+            only.state.beforeLoad = _ -> assertThat(part).doesNotExist();
 
             only.restart();
         }
@@ -172,7 +172,7 @@ class DirectorySpaceTest {
                     .hasMessageContaining("needs " + (79 * 4_096 + 300_002) + " bytes");
 
             leaveFree(survivor, 700_000);
-            survivor.state.afterSave = ignored -> {};
+            survivor.state.afterSave = _ -> {};
             survivor.state.skipsEmptyFile = true;
             assertThatThrownBy(survivor::save).hasMessageContaining("maySaveNothing");
             assertThatThrownBy(() -> group.result(survivor.node().planRecovery()))

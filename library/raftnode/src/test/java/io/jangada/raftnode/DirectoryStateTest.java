@@ -253,7 +253,7 @@ class DirectoryStateTest {
             }
             Peer slow = group.peers.get((int) group.leader().id % 3);
             slow.delay = Duration.ofSeconds(1);
-            var unusedSave = slow.node().takeSnapshot();
+            var _ = slow.node().takeSnapshot();
             group.write("b");
             var comparison = group.leader().node().compareMembers(Cluster.LONG);
             group.write("c");

@@ -102,10 +102,10 @@ class EarlyAnswerTest {
 
     private void restartWithLateReports(long id, MemoryDisk disk) throws IOException {
         reopenOn(id, disk);
-        cluster.peers(id).losesNote = note -> true; // Replies still arrive.
+        cluster.peers(id).losesNote = _ -> true; // Replies still arrive.
         hosts.startStored(id);
         cluster.loops.runFor(Duration.ofMillis(200));
-        cluster.peers(id).losesNote = note -> false;
+        cluster.peers(id).losesNote = _ -> false;
         cluster.loops.runFor(Cluster.LONG);
     }
 

@@ -122,11 +122,11 @@ class ExportOverSavesTest {
     }
 
     private static void failToLoad(Path export, Peer peer) throws IOException {
-        peer.state.beforeLoad = ignored -> {
+        peer.state.beforeLoad = _ -> {
             throw new IOException("as asked");
         };
         assertThatThrownBy(() -> startFrom(export, peer)).hasMessageContaining("as asked");
-        peer.state.beforeLoad = ignored -> {};
+        peer.state.beforeLoad = _ -> {};
         peer.stop();
         peer.open();
     }

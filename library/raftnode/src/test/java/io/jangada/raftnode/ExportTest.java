@@ -120,7 +120,7 @@ class ExportTest {
         write("before");
         old.crash(survivor);
         old.crash(third);
-        var unusedEnd = old.node(leader).changeMembership(new ConfChange.V1(0,
+        var _ = old.node(leader).changeMembership(new ConfChange.V1(0,
                 new ConfChangeSingle(
                         ConfChangeType.REMOVE_NODE, leader),
                 Bytes.utf8("note")));
@@ -143,7 +143,7 @@ class ExportTest {
         write("before");
         old.hub.isolate(leader);
         for (int i = 0; i < 3; i++) {
-            var unusedEnd = old.node(leader).propose(Journal.line("never committed"));
+            var _ = old.node(leader).propose(Journal.line("never committed"));
         }
         old.await(() -> old.leader() != leader && old.leader() != 0, "the next leader");
         old.loops.runFor(Duration.ofSeconds(1));
@@ -200,7 +200,7 @@ class ExportTest {
 
         Journal journal = new Journal();
         RaftNode<SessionAnswer<Integer>> node = startFrom(old.disk(id), sessions(journal));
-        List<Long> newIds = LongStream.range(0, 10).mapToObj(i -> session(node).id()).toList();
+        List<Long> newIds = LongStream.range(0, 10).mapToObj(_ -> session(node).id()).toList();
 
         assertThat(journal.lines()).containsExactly("once");
         assertThat(old.result(unanswered.propose(node))).isEqualTo(new SessionResult.Applied<>(1));

@@ -113,7 +113,7 @@ class FalseRemovalTest {
             hosts.pause();
         }
 
-        hosts.cluster.loses = parcel -> false;
+        hosts.cluster.loses = _ -> false;
 
         hosts.awaitLines(2, 1, "one");
         assertThat(hosts.removals).doesNotContain(List.of(3L, 1L));
@@ -151,7 +151,7 @@ class FalseRemovalTest {
         hosts.host(2).network().sendNote(3, new PeerMessage.Removed(1, 0).encode());
         hosts.cluster.await(() -> !hosts.removals.isEmpty(), "the report");
 
-        hosts.cluster.loses = parcel -> false;
+        hosts.cluster.loses = _ -> false;
         hosts.pause();
 
         assertThat(hosts.node(3, 1).details().problems()).isEmpty();

@@ -242,7 +242,7 @@ class FileSnapshotsTest {
         DiskGroup group = new DiskGroup();
         List<SnapshotProgress> seen = new ArrayList<>();
         for (DiskGroup.Peer peer : group.peers) {
-            peer.disk.faults((call, path) -> {
+            peer.disk.faults((_, _) -> {
                 seen.addAll(peer.node().snapshotProgress());
                 return Optional.empty();
             });

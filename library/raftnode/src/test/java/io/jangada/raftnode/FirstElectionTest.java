@@ -100,7 +100,7 @@ class FirstElectionTest {
         cluster.await(() -> leaderships(nodes).values().stream().mapToLong(count -> count)
                 .sum() == 60, "each group has a leader");
         Map<Long, Long> before = leaderships(nodes);
-        assertThat(before).hasSize(3).allSatisfy((id, count) -> assertThat(count)
+        assertThat(before).hasSize(3).allSatisfy((_, count) -> assertThat(count)
                 .isGreaterThan(10));
 
         cluster.stop(1);

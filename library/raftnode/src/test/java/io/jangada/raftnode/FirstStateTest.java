@@ -165,7 +165,7 @@ class FirstStateTest {
 
     private DirectoryGroup found(String... lines) throws IOException {
         var group = new DirectoryGroup(home, 0, MemoryDisk::new);
-        Stream.of(lines).forEach(ignored -> group.add(GroupStart.NEW));
+        Stream.of(lines).forEach(_ -> group.add(GroupStart.NEW));
         for (Peer peer : group.peers) {
             peer.open().host().create(peer.config(1).build(), 0,
                     data(peer, lines[(int) peer.id - 1]));

@@ -34,7 +34,7 @@ final class Fleet {
     }
 
     static Fleet onThreeHosts(int groupCount) {
-        return new Fleet(groupCount, group -> List.of(1L, 2L, 3L));
+        return new Fleet(groupCount, _ -> List.of(1L, 2L, 3L));
     }
 
     Fleet balancing() {

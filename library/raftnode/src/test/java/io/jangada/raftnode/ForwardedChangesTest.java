@@ -48,7 +48,7 @@ class ForwardedChangesTest {
         CompletableFuture<ChangeResult> added = calls.addVoter(member(4),
                 Duration.ofNanos(Long.MAX_VALUE / 2));
         hosts.cluster.loops.runFor(Duration.ofSeconds(3));
-        hosts.cluster.loses = parcel -> false;
+        hosts.cluster.loses = _ -> false;
 
         assertVoters(added, 1L, 2L, 3L, 4L);
         assertThat(hosts.node(2, 1).status().confState())
@@ -231,7 +231,7 @@ class ForwardedChangesTest {
     void removalDemotesALearnerThatWasPromotedMeanwhile() {
         hosts.done(calls.addLearner(member(4)));
         LongStream.of(2, 3).forEach(hosts.cluster.stalls::stallLog);
-        var unusedEnd = changeAtOnce(ConfChangeType.ADD_NODE, 4);
+        var _ = changeAtOnce(ConfChangeType.ADD_NODE, 4);
         hosts.cluster.loops.runFor(MOMENT);
         List<ConfState> seen = watchLeader();
 
@@ -272,7 +272,7 @@ class ForwardedChangesTest {
         hosts.pause();
         CompletableFuture<ChangeResult> added = calls.addLearner(member(4));
 
-        hosts.cluster.loses = parcel -> false;
+        hosts.cluster.loses = _ -> false;
 
         hosts.done(added);
     }

@@ -114,7 +114,7 @@ class FullDisksTest {
     void aLeaderThatStopsHandsOverToAMemberWithRoom(boolean isSecondFull) {
         fill(isSecondFull ? second : third);
         write(leader, WRITES);
-        CompletableFuture<?> unusedEnd = cluster.running(leader).host().closeAsync();
+        CompletableFuture<?> _ = cluster.running(leader).host().closeAsync();
         long withRoom = isSecondFull ? third : second;
         RaftNode<Integer> next = cluster.node(withRoom);
         cluster.await(() -> next.status().leader() != 0 && next.status().leader() != leader,

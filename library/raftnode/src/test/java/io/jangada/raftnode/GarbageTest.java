@@ -138,7 +138,7 @@ class GarbageTest {
     private void proposeOneByOne(int count) {
         for (int i = 0; i < count; i++) {
             long before = leader.status().last().index();
-            CompletableFuture<?> unusedEnd = leader.propose(COMMAND);
+            CompletableFuture<?> _ = leader.propose(COMMAND);
             await(() -> leader.status().last().index() > before);
         }
     }
@@ -155,7 +155,7 @@ class GarbageTest {
 
     private void propose() {
         if (unproposedCount-- > 0) {
-            CompletableFuture<?> unusedEnd = leader.propose(COMMAND).thenAccept(result -> {
+            CompletableFuture<?> _ = leader.propose(COMMAND).thenAccept(result -> {
                 appliedCount += result instanceof ProposalResult.Applied ? 1 : 0;
                 propose();
             });

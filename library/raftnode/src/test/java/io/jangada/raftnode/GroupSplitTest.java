@@ -154,7 +154,7 @@ class GroupSplitTest {
         GroupConfig alone = config(2, NEW, 1);
         hosts.host(1).create(alone, 0, out -> half().writeTo(out));
 
-        assertThat(hosts.host(1).create(alone, 0, out -> {
+        assertThat(hosts.host(1).create(alone, 0, _ -> {
             throw new IOException("written again");
         })).isFalse();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What a host with many groups logs and counts. */
 @Tag("slow")
 class HostOverviewTest {
-    private final Fleet fleet = new Fleet(25, group -> List.of(1L));
+    private final Fleet fleet = new Fleet(25, _ -> List.of(1L));
 
     @Test
     void tenGroupsLogAnEventAndOneLineCountsTheOthers() throws IOException {

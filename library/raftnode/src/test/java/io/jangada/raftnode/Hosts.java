@@ -155,7 +155,7 @@ final class Hosts {
         Path export = Path.of("/backup/export");
         cluster.result(node(id, group).export(export));
         Hosts other = new Hosts(0);
-        other.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/member"));
+        other.cluster.hostOptions = _ -> RaftHost.builder(8, 1, Path.of("/member"));
         RaftHost host = other.open(1);
         other.cluster.disk(1).putBack(export, cluster.disk(id));
         Journal restored = new Journal();

@@ -94,7 +94,7 @@ class HungMemberTest {
     @Test
     void removalDoesNotFloodASuccessorThatHasJustBegunToHang() {
         long before = hosts.node(3, 1).status().last().index();
-        cluster.loses = parcel -> hosts.node(3, 1).status().last().index() > before + 100; // Ends a flood.
+        cluster.loses = _ -> hosts.node(3, 1).status().last().index() > before + 100; // Ends a flood.
 
         whileHung(2, 0, () -> {
             hosts.node(1, 1).leaderPriorities(Map.of(3L, -1));

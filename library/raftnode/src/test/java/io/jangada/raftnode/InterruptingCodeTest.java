@@ -129,11 +129,11 @@ final class InterruptingCodeTest {
 
     private void start(long id) throws IOException {
         isStarting = true;
-        RaftMetrics unusedMetrics = cluster.metrics(id,
+        RaftMetrics _ = cluster.metrics(id,
                 interrupting(RaftMetrics.class, new RaftMetrics() {}));
         RaftHost host = cluster.open(id);
         host.answerWith(
-                interrupting(Answerer.class, (from, question, reply) -> reply.accept(question)));
+                interrupting(Answerer.class, (_, question, reply) -> reply.accept(question)));
         RaftNode<Integer> node = host.start(cluster.config(host, 1, GroupStart.NEW),
                 machine(new Journal().keepState()));
         for (int i = 0; i < 2; i++) {
@@ -146,18 +146,18 @@ final class InterruptingCodeTest {
 
     /** Gives {@code future} two stages side by side, and one behind them. */
     private void chain(CompletableFuture<?> future) {
-        CompletableFuture<?> unusedFirst = future.handle((result, failure) -> interrupt("stage"));
+        CompletableFuture<?> _ = future.handle((_, _) -> interrupt("stage"));
         if (future.isDone()) {
-            boolean unusedFlag = Thread.interrupted(); // This caller has run the stage itself.
+            boolean _ = Thread.interrupted(); // This caller has run the stage itself.
             return;
         }
-        CompletableFuture<?> unusedLast = future.handle((result, failure) -> interrupt("stage"))
-                .handle((result, failure) -> interrupt("stage"));
+        CompletableFuture<?> _ = future.handle((_, _) -> interrupt("stage"))
+                .handle((_, _) -> interrupt("stage"));
         run(PATIENCE);
     }
 
     private void run(Duration span) {
-        boolean unusedEnd = cluster.loops.runUntil(() -> {
+        boolean _ = cluster.loops.runUntil(() -> {
             look();
             return false;
         }, span);
@@ -190,9 +190,9 @@ final class InterruptingCodeTest {
     /** Sets the flag in each method of {@code type}, and of the snapshots that it returns. */
     private <T> T interrupting(Class<T> type, T plain) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (method.getDeclaringClass() == type) {
-                        String unusedCall = interrupt(
+                        String _ = interrupt(
                                 type.getSimpleName() + "." + method.getName());
                     }
                     try {

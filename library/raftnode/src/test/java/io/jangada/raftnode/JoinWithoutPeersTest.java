@@ -109,7 +109,7 @@ class JoinWithoutPeersTest {
         Path export = Path.of("/backup/export");
         hosts.cluster.result(hosts.node(1, 1).export(export));
         Hosts other = new Hosts(0);
-        other.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/member"));
+        other.cluster.hostOptions = _ -> RaftHost.builder(8, 1, Path.of("/member"));
         RaftHost host = other.open(1);
         other.cluster.disk(1).putBack(export, hosts.cluster.disk(1));
         other.start(1, config(1, JOIN, 1));

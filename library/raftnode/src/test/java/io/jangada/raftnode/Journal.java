@@ -24,7 +24,7 @@ final class Journal implements StateMachine<Integer> {
     private int paddingBytes;
     /** Runs while the next snapshot is written. */
     private Runnable meanwhile = () -> {};
-    private Consumer<List<Command>> beforeBatch = ignored -> {};
+    private Consumer<List<Command>> beforeBatch = _ -> {};
     private Step recovering = () -> {};
 
     /** An action that may fail with an I/O error. */
@@ -69,7 +69,7 @@ final class Journal implements StateMachine<Integer> {
 
     /** Runs {@code happens} while the next batch is applied. */
     void whenNextApplied(Runnable happens) {
-        beforeBatch = batch -> happens.run();
+        beforeBatch = _ -> happens.run();
     }
 
     /** Shows {@code reader} the next batch, before it is applied. */
@@ -101,7 +101,7 @@ final class Journal implements StateMachine<Integer> {
     @Override
     public synchronized List<Integer> apply(List<Command> batch) {
         Consumer<List<Command>> reader = beforeBatch;
-        beforeBatch = ignored -> {};
+        beforeBatch = _ -> {};
         reader.accept(batch);
         batches++;
         List<Integer> results = new ArrayList<>();

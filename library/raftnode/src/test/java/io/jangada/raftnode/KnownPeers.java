@@ -24,10 +24,10 @@ import java.util.function.UnaryOperator;
 /** A network that remembers which addresses it was given. */
 final class KnownPeers implements Network {
     final SortedMap<Long, List<HostPort>> addresses = new TreeMap<>();
-    LongPredicate congested = peer -> false;
-    Predicate<Bytes> losesNote = note -> false;
+    LongPredicate congested = _ -> false;
+    Predicate<Bytes> losesNote = _ -> false;
     /** Whether {@link #locate} finds a member at an address. */
-    BiPredicate<Long, HostPort> answers = (member, address) -> false;
+    BiPredicate<Long, HostPort> answers = (_, _) -> false;
     UnaryOperator<Bytes> changesNote = note -> note;
     private final Network network;
 

@@ -337,7 +337,7 @@ class LastCopyTest {
         write("old");
         hosts.cluster.result(hosts.node(1, 1).export(EXPORT));
         hosts.crash(1);
-        hosts.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/new"));
+        hosts.cluster.hostOptions = _ -> RaftHost.builder(8, 1, Path.of("/new"));
         RaftNode<Integer> node = hosts.open(1).startFrom(EXPORT, config(1, NEW, 1), new Journal());
         hosts.pause();
         hosts.cluster.succeed(node.propose(Journal.line("new")));
@@ -360,7 +360,7 @@ class LastCopyTest {
         hosts.begin(1, 1);
         hosts.cluster.result(hosts.node(1, 1).export(EXPORT));
         hosts.crash(1);
-        hosts.cluster.hostOptions = ignored -> RaftHost.builder(8, 1, Path.of("/new"));
+        hosts.cluster.hostOptions = _ -> RaftHost.builder(8, 1, Path.of("/new"));
         hosts.open(1);
         hosts.begin(1, 1);
         write("new");

@@ -191,7 +191,7 @@ class LateSaveTest {
             only.open().host().startFrom(home.resolve("export"), only.config(1).build(),
                     only.machine());
             only.restart();
-            only.state.afterSave = ignored -> {};
+            only.state.afterSave = _ -> {};
             assertThatThrownBy(only::save).as("a save without the loaded file")
                     .hasMessageContaining("wrote nothing");
             group.write("a");
@@ -261,7 +261,7 @@ class LateSaveTest {
             Peer only = group.leader();
             group.write("a");
             List<String> problems = new ArrayList<>();
-            only.state.afterSave = ignored -> {
+            only.state.afterSave = _ -> {
                 for (int seconds : List.of(590, 12)) {
                     group.pass(seconds);
                     problems.add(only.problems(GroupProblem.SAVE_FAILED));
@@ -286,10 +286,10 @@ class LateSaveTest {
             group.write("a");
             var writing = new CompletableFuture<Void>();
             only.state.saved = writing;
-            only.state.afterSave = ignored -> only.delay = Duration.ofMinutes(11); // The wait would block the test's one thread.
+            only.state.afterSave = _ -> only.delay = Duration.ofMinutes(11); // The wait would block the test's one thread.
             var saved = only.node().takeSnapshot();
             group.await(() -> only.state.saveCount == 1);
-            only.state.afterSave = ignored -> {};
+            only.state.afterSave = _ -> {};
             only.delay = Duration.ZERO;
             group.pass(602);
             String whileWriting = only.problems(GroupProblem.SAVE_FAILED);

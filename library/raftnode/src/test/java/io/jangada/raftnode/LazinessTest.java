@@ -155,7 +155,7 @@ class LazinessTest {
         var result = cluster.node(leader).propose(Journal.line("line"));
         cluster.loops.runFor(PAUSE);
         assertThat(result).isNotDone();
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.loops.runFor(TICK);
         assertThat(result).isCompletedWithValueMatching(ProposalResult.Applied.class::isInstance);
     }

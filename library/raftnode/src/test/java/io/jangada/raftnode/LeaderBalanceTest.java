@@ -127,7 +127,7 @@ class LeaderBalanceTest {
     void groupsOnDifferentHostsComeToRest(int hostCount) throws IOException {
         Random random = new Random(hostCount);
         List<Long> ids = new ArrayList<>(LongStream.rangeClosed(1, hostCount).boxed().toList());
-        Fleet fleet = new Fleet(GROUPS * hostCount / 25, group -> {
+        Fleet fleet = new Fleet(GROUPS * hostCount / 25, _ -> {
             Collections.shuffle(ids, random);
             return ids.stream().limit(3).sorted().toList();
         }).balancing().start();

@@ -137,7 +137,7 @@ class LeaderLossTest {
         cluster.hub.isolate(leader);
         awaitSuccessor();
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.hub.heal();
 
         assertThat(cluster.result(kept)).isInstanceOf(ProposalResult.Applied.class);
@@ -155,7 +155,7 @@ class LeaderLossTest {
                     .isInstanceOf(ProposalResult.Applied.class);
         }
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.hub.heal();
         cluster.loops.runFor(ELECTION_TIMEOUT);
 
@@ -194,7 +194,7 @@ class LeaderLossTest {
         cluster.loses = parcel -> parcel.message().filter(Message.Propose.class::isInstance)
                 .map(late::add).isPresent();
         var delayed = propose(follower, "delayed");
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         assertThat(cluster.result(cluster.node(leader).transferLeadership(follower % 3 + 1)))
                 .isInstanceOf(TransferResult.Transferred.class);
         cluster.loops.runFor(TICK.multipliedBy(3));

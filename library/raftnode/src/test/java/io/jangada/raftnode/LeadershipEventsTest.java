@@ -41,7 +41,7 @@ class LeadershipEventsTest {
         cluster.stalls.stallApplies(2, false);
         cluster.loops.runFor(Duration.ofMillis(100));
         assertThat(events).as("before the first entry of the term is committed").hasSize(2);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.pause();
 
         assertThat(events).hasSize(3).endsWith("2 began " + (term + 1) + " [a]");

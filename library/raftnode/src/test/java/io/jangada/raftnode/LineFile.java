@@ -24,8 +24,8 @@ final class LineFile implements DirectoryState<Integer> {
     }
 
     final Path file;
-    Hook afterSave = ignored -> {};
-    Hook beforeLoad = ignored -> {};
+    Hook afterSave = _ -> {};
+    Hook beforeLoad = _ -> {};
     /** The result of each save. */
     Future<?> saved = CompletableFuture.completedFuture(null);
     /** Whether an empty state saves no file, and whether it says so. */

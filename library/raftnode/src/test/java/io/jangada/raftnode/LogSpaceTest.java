@@ -57,7 +57,7 @@ class LogSpaceTest {
         begin(DamagedLog.REJOIN, 1, 2);
         hosts.crash(2);
         for (int i = 0; i < 20; i++) {
-            var unused = hosts.node(1, ODD).propose(Journal.line(LINE));
+            var _ = hosts.node(1, ODD).propose(Journal.line(LINE));
         }
         hosts.pause();
         if (isStopped) {
@@ -84,7 +84,7 @@ class LogSpaceTest {
         if (!isCommitted) {
             hosts.crash(2);
         }
-        var unused = hosts.node(1, ODD).propose(Journal.line("b".repeat(2_000)));
+        var _ = hosts.node(1, ODD).propose(Journal.line("b".repeat(2_000)));
         hosts.pause();
         long last = hosts.node(1, ODD).status().last().index();
         breakSectorWith("b");

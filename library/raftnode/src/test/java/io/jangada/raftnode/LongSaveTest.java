@@ -34,7 +34,7 @@ class LongSaveTest {
             var other = only.host().start(only.config(2).build(),
                     new DirectoryStateMachine<>(new LineFile(home.resolve("other"))));
             group.write("a");
-            only.state.afterSave = ignored -> {
+            only.state.afterSave = _ -> {
                 assertThat(group.loops.current()).isEqualTo("background");
                 var proposal = group.propose("b");
                 var read = only.node().read(Consistency.LINEARIZABLE);
@@ -78,7 +78,7 @@ class LongSaveTest {
         try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
             Peer leader = group.leader();
             group.write("a");
-            leader.state.afterSave = ignored -> {
+            leader.state.afterSave = _ -> {
                 group.pass(60);
                 var proposal = group.peers.get((int) leader.id % 3).node()
                         .propose(SessionStateMachine.plain(Bytes.utf8("b")));
@@ -116,7 +116,7 @@ class LongSaveTest {
         try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
             group.write("a");
             Peer lagging = group.leaveBehind("b");
-            lagging.state.afterSave = ignored -> lagging.delay = Duration.ofMinutes(1);
+            lagging.state.afterSave = _ -> lagging.delay = Duration.ofMinutes(1);
             var late = lagging.node().takeSnapshot();
             group.pass(1);
             lagging.delay = Duration.ZERO;

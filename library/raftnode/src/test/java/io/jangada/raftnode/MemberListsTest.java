@@ -53,7 +53,7 @@ class MemberListsTest {
         hosts.start(3, Hosts.config(group, GroupStart.NEW, 1, 2, 3));
         hosts.lead(2, group);
         hosts.write(2, group, "new");
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         hosts.pause();
         hosts.awaitLines(1, group, "new");
@@ -120,7 +120,7 @@ class MemberListsTest {
         hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
         hosts.lead(2, 2);
         hosts.write(2, 2, "true");
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.pause();
 
         hosts.awaitLines(1, 2, "true");
@@ -182,7 +182,7 @@ class MemberListsTest {
         hosts.stop(1, 2);
         hosts.start(1, second);
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         hosts.awaitLines(1, 2, "later");
     }

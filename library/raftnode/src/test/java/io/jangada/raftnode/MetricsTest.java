@@ -98,7 +98,7 @@ class MetricsTest {
         cluster.await(() -> cluster.node(1).status().leader() != 0, "follows");
         cluster.write(1, "a");
         cluster.hub.isolate(1);
-        CompletableFuture<?> unusedLost = cluster.node(1).propose(Journal.line("b"));
+        CompletableFuture<?> _ = cluster.node(1).propose(Journal.line("b"));
         cluster.loops.runFor(Duration.ofSeconds(8));
         assertThat(told.proposals).first().isEqualTo("APPLIED 0");
         assertThat(told.proposals).hasSize(2);

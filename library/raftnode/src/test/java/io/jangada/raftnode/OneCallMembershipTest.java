@@ -80,7 +80,7 @@ class OneCallMembershipTest {
             }
         });
         cluster.stalls.forcesTake(last, Duration.ofMillis(50));
-        CompletableFuture<?> unusedEnd = membership(cluster, last).remove(gone);
+        CompletableFuture<?> _ = membership(cluster, last).remove(gone);
         cluster.await(() -> cluster.disk(last).isCrashed(), "the other one hears that it may go");
         cluster.crash(gone);
         cluster.crash(last);
@@ -296,7 +296,7 @@ class OneCallMembershipTest {
 
         CompletableFuture<ChangeResult> open = membership(cluster, leader).addLearner(member(5));
         cluster.loops.runFor(Duration.ofMillis(1));
-        CompletableFuture<?> unusedStop = cluster.node(leader).stop();
+        CompletableFuture<?> _ = cluster.node(leader).stop();
         CompletableFuture<ChangeResult> late = membership(cluster, leader).addLearner(member(6));
         assertThat(cluster.result(open)).isEqualTo(
                 new ChangeResult.Unknown(UnknownCause.STOPPED, cluster.node(leader).status()

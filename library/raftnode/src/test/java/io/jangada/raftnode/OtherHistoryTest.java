@@ -58,7 +58,7 @@ class OtherHistoryTest {
         cluster.write(former, "a");
         cluster.hub.isolate(former);
         for (int i = 0; i < 9; i++) {
-            CompletableFuture<?> unusedResult = cluster.node(former).propose(Journal.line("lost"));
+            CompletableFuture<?> _ = cluster.node(former).propose(Journal.line("lost"));
         }
         cluster.await(() -> cluster.leader() != former && cluster.leader() != 0, "a new leader");
         MemoryDisk old = cluster.disk(former).copy();

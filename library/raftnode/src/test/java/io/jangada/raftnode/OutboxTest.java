@@ -95,7 +95,7 @@ class OutboxTest {
         cluster.loops.runFor(Duration.ofMillis(500));
         assertThat(cluster.node(follower).status().leader()).isZero();
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         cluster.await(() -> cluster.node(follower).status().leader() != 0,
                 "a leader of the higher term");
@@ -108,7 +108,7 @@ class OutboxTest {
         var result = cluster.node(leader).propose(Journal.line("line"));
         cluster.loops.runFor(HELD);
         assertThat(result).isNotDone();
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.loops.runFor(Duration.ofMillis(100));
         assertThat(result).isCompletedWithValueMatching(ProposalResult.Applied.class::isInstance);
     }

@@ -142,7 +142,7 @@ class OwnBugsTest {
         long index = ((ProposalResult.Applied<Integer>) before).id().index();
         long term = node(leader).status().term();
         try (LogLines log = new LogLines()) {
-            CompletableFuture<?> unusedEnd = node(leader).propose(Bytes.utf8("a"));
+            CompletableFuture<?> _ = node(leader).propose(Bytes.utf8("a"));
             propose("bad");
             cluster.loops.runFor(Duration.ofSeconds(5));
             assertThat(log.beginningWith("group stopped")).hasSizeGreaterThan(1)

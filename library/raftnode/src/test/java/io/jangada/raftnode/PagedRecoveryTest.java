@@ -30,7 +30,7 @@ class PagedRecoveryTest {
     private final Cluster cluster = new Cluster(3, builder -> builder);
     private final Map<Long, Map<Long, RaftNode<Integer>>> nodes = new TreeMap<>();
     private final List<PeerMessage> sent = new ArrayList<>();
-    private Predicate<PeerMessage> loses = message -> false;
+    private Predicate<PeerMessage> loses = _ -> false;
 
     @Test
     void idleHostsSendOnlySmallIntroductions() throws IOException {
@@ -71,10 +71,10 @@ class PagedRecoveryTest {
         crash(3);
         run(5);
         SplittableRandom random = new SplittableRandom(1);
-        loses = message -> random.nextInt(3) == 0;
+        loses = _ -> random.nextInt(3) == 0;
         start(3, 5);
         run(20);
-        loses = message -> false;
+        loses = _ -> false;
         assertThat(votingCount(3)).isEqualTo(5);
         cluster.succeed(leader(4).transferLeadership(3));
         write(4);
@@ -113,7 +113,7 @@ class PagedRecoveryTest {
         assertThat(read).isNotDone();
 
         write(1);
-        loses = message -> false;
+        loses = _ -> false;
         run(10);
         write(2);
     }
@@ -129,7 +129,7 @@ class PagedRecoveryTest {
         crash(follower);
         cluster.result(node(leader, 2).stop());
         startGroup(leader, 2);
-        loses = message -> false;
+        loses = _ -> false;
         cluster.disks.put(follower, copy);
         start(follower, 2);
         run(20);
@@ -242,7 +242,7 @@ class PagedRecoveryTest {
         cluster.running(host).host().network().close();
         cluster.result(CompletableFuture.allOf(nodes(host).values().stream().map(RaftNode::stop)
                 .toArray(CompletableFuture<?>[]::new)));
-        cluster.peers(host).losesNote = note -> true;
+        cluster.peers(host).losesNote = _ -> true;
         cluster.crash(host);
         nodes.remove(host);
     }

@@ -77,7 +77,7 @@ class QuestionsTest {
     @Test
     void closingTheHostEndsItsOpenQuestions() {
         CompletableFuture<AskResult> asked = ask();
-        var unusedEnd = host(1).closeAsync();
+        var _ = host(1).closeAsync();
         assertThat(cluster.loops.runUntil(asked::isDone, PATIENCE.dividedBy(2))).isTrue();
     }
 
@@ -88,7 +88,7 @@ class QuestionsTest {
     @Test
     void anAnswerToAnEarlierRunIsNotTaken() throws Exception {
         List<Consumer<Bytes>> replies = new ArrayList<>();
-        host(2).answerWith((from, question, reply) -> replies.add(reply));
+        host(2).answerWith((_, _, reply) -> replies.add(reply));
         assertThat(ask()).isNotDone();
         assertThat(cluster.loops.runUntil(() -> replies.size() == 1, PATIENCE)).isTrue();
         cluster.crash(1);

@@ -64,7 +64,7 @@ class RaftNodeTest {
                         .isInstanceOf(ProposalResult.Applied.class);
                 acknowledged.add(line);
             }
-            CompletableFuture<?> unusedFlight = cluster.node(leader)
+            CompletableFuture<?> _ = cluster.node(leader)
                     .propose(Journal.line("in flight " + round));
             cluster.crash(leader);
             cluster.awaitLeader();
@@ -275,7 +275,7 @@ class RaftNodeTest {
         }
         MemoryDisk disk = cluster.disk(away);
         disk.capacityBytes(Long.MAX_VALUE - disk.freeBytes(SNAPSHOTS) + 600_000);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.loops.runFor(Duration.ofSeconds(5));
         assertThat(kept.lines()).hasSize(50);
 
@@ -307,7 +307,7 @@ class RaftNodeTest {
                 cluster.write(leader, "meanwhile " + i);
             }
             cluster.stalls.forcesTake(follower, TIMEOUT); // Stalls the leader's snapshot.
-            cluster.loses = parcel -> false;
+            cluster.loses = _ -> false;
             cluster.loops.runFor(ONE_TICK.multipliedBy(5));
             cluster.stalls.forcesTake(follower, Duration.ZERO);
         });
@@ -557,7 +557,7 @@ class RaftNodeTest {
                     public void load(Bytes saved) {}
                 }));
         cluster.await(() -> node.status().isLeader(), "the group leads itself");
-        CompletableFuture<?> unusedEnd = node.propose(Bytes.utf8("x"));
+        CompletableFuture<?> _ = node.propose(Bytes.utf8("x"));
         cluster.await(() -> closed.get() != null, "the command is applied");
         cluster.result(closed.get());
         assertThat(wasEarly).isFalse();
@@ -693,7 +693,7 @@ class RaftNodeTest {
         long leader = cluster.leader();
         long follower = leader % 3 + 1;
         cluster.loses = parcel -> parcel.message().orElse(null) instanceof Message.TimeoutNow;
-        CompletableFuture<?> unusedEnd = cluster.node(leader)
+        CompletableFuture<?> _ = cluster.node(leader)
                 .transferLeadership(6 - leader - follower);
         cluster.loops.runFor(Duration.ofMillis(1));
 

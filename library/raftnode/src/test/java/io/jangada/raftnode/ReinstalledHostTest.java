@@ -151,7 +151,7 @@ class ReinstalledHostTest {
         hosts.pause();
         cluster.disk(1).faults((call, path) -> Optional
                 .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
-                .filter(ignored -> call == DiskCall.WRITE
+                .filter(_ -> call == DiskCall.WRITE
                         && path.toString().contains(BindingsFile.NAME)));
 
         hosts.destroy(1, 1);
@@ -176,7 +176,7 @@ class ReinstalledHostTest {
         hosts.done(hosts.node(2, 1).membership().addLearner(Hosts.member(OUTSIDER)));
         hosts.pause();
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.pause();
 
         assertThat(isLeftBehind()).isTrue();

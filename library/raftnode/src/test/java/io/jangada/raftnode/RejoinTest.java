@@ -149,7 +149,7 @@ class RejoinTest {
         propose(cluster, "third", 20);
         assertThat(cluster.node(wiped).status().votes()).isFalse();
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.hub.heal();
 
         cluster.await(() -> cluster.node(wiped).status().votes(), "the member votes again");
@@ -262,12 +262,12 @@ class RejoinTest {
     void aMemberThatBeganAloneAsksTheOthersLikeAnyOther() throws IOException {
         Cluster cluster = grown(3, true);
         cluster.crash(1);
-        cluster.loses = parcel -> true;
+        cluster.loses = _ -> true;
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
         assertThat(cluster.node(1).status().confState().voters()).hasSize(3);
         assertThat(cluster.node(1).status().votes()).isFalse();
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.await(() -> cluster.node(1).status().votes(), "the others tell");
     }
 
@@ -446,7 +446,7 @@ class RejoinTest {
             cluster.hub.cut(leader, last);
             startOn(cluster, last, new MemoryDisk());
             cluster.loops.runFor(WHILE);
-            cluster.loses = parcel -> false;
+            cluster.loses = _ -> false;
             cluster.hub.heal();
             cluster.hub.connect(leader, last);
             cluster.await(() -> cluster.running.values().stream()
@@ -509,7 +509,7 @@ class RejoinTest {
         cluster.loses = parcel -> parcel.from() == 1 && parcel.to() == 4; // Only at its start.
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(Duration.ofMillis(50));
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         awaitEqual(cluster);
     }
@@ -965,7 +965,7 @@ class RejoinTest {
         cluster.start(1, GroupStart.NEW);
         cluster.start(2, GroupStart.NEW);
         cluster.await(() -> cluster.disk(2).isCrashed(), "the first one votes");
-        cluster.overhears = message -> {};
+        cluster.overhears = _ -> {};
         cluster.crash(1);
         cluster.crash(2);
         startOn(cluster, 1, new MemoryDisk());
@@ -1015,7 +1015,7 @@ class RejoinTest {
         for (long id = 1; id <= 3; id++) {
             cluster.hub.cut(leader, id);
         }
-        CompletableFuture<?> unusedEnd = cluster.node(leader).propose(Journal.line("alone"));
+        CompletableFuture<?> _ = cluster.node(leader).propose(Journal.line("alone"));
         cluster.loops.runFor(Duration.ofMillis(50));
 
         RaftStatus alone = cluster.node(leader).status();

@@ -69,7 +69,7 @@ class ReplacedMemberTest {
         hosts.crash(2);
 
         voters.restartOn(1, old);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         voters.start(3);
         cluster.loops.runFor(Cluster.LONG);
 
@@ -89,7 +89,7 @@ class ReplacedMemberTest {
         assertThat(hosts.journal(1, 1).lines()).isEmpty();
 
         voters.restartOn(1, old);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         hosts.awaitVote(1, 1);
         assertThat(bindingOf(1).logId()).isGreaterThan(demotion);
@@ -221,7 +221,7 @@ class ReplacedMemberTest {
         voters.start(1);
         hosts.pause();
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         hosts.awaitVote(1, 1);
         assertThat(bindingOf(1).logId()).isPositive();
@@ -338,7 +338,7 @@ class ReplacedMemberTest {
                     .containsExactly(GroupProblem.NO_PROGRESS);
             assertThat(log.beginningWith("the member hears its leader 3")).hasSize(1);
         }
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.pause();
         assertThat(hosts.node(1, 1).details().problems()).isEmpty();
     }

@@ -44,7 +44,7 @@ class RosterLimitTest {
             throw new AssertionError(thrown);
         }));
         return (Network) Proxy.newProxyInstance(getClass().getClassLoader(),
-                new Class<?>[]{Network.class}, (proxy, method, arguments) -> {
+                new Class<?>[]{Network.class}, (_, method, arguments) -> {
                     if (arguments != null && arguments[0] instanceof NetworkListener listener) {
                         listeners.add(listener);
                     }

@@ -140,7 +140,7 @@ class SessionTest {
         Session<Integer> session = open(leader());
         SessionCall<Integer> first = session.call(Bytes.EMPTY);
         for (int i = 1; i < Session.OPEN_MAX; i++) {
-            SessionCall<Integer> ignored = session.call(Bytes.EMPTY);
+            SessionCall<Integer> _ = session.call(Bytes.EMPTY);
         }
         assertThatThrownBy(() -> session.call(Bytes.EMPTY))
                 .isInstanceOf(IllegalStateException.class).hasMessageContaining("1024");

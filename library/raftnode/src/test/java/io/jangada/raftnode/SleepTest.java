@@ -113,7 +113,7 @@ class SleepTest {
         assertThat(cluster.leader()).isIn(2L, 3L);
         assertFallsAsleep(cluster);
         assertThat(cluster.node(1).status().isLeader()).isFalse();
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         assertFallsAsleep(cluster);
         assertThat(cluster.node(1).status().leader()).isEqualTo(cluster.leader());
     }
@@ -131,10 +131,10 @@ class SleepTest {
     @Test
     void aLeaderThatStopsOnALiveHostIsReplacedEvenIfTheFirstNewsIsLost() throws IOException {
         Cluster cluster = sleeping();
-        cluster.loses = parcel -> true;
+        cluster.loses = _ -> true;
         cluster.result(cluster.node(1).stop());
         cluster.loops.runFor(Duration.ofMillis(200));
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         assertFallsAsleep(cluster);
 
@@ -176,7 +176,7 @@ class SleepTest {
         cluster.loops.runFor(WHILE);
         long applied = cluster.node(1).status().applied();
         assertThat(cluster.node(3).status().applied()).isLessThan(applied);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         assertFallsAsleep(cluster);
 

@@ -67,7 +67,7 @@ class StalledDiskTest {
         if (to != 0) {
             String line = "line " + number;
             Duration asked = now();
-            CompletableFuture<?> unusedEnd = cluster.node(to).propose(Journal.line(line))
+            CompletableFuture<?> _ = cluster.node(to).propose(Journal.line(line))
                     .thenAccept(result -> {
                         if (result instanceof ProposalResult.Applied) {
                             writes.add(new Write(line, asked, now()));

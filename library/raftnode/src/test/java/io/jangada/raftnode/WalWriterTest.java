@@ -70,7 +70,7 @@ class WalWriterTest {
             wal.force();
         }
         Group group = new Group(1);
-        disk.faults((call, path) -> call == DiskCall.WRITE
+        disk.faults((call, _) -> call == DiskCall.WRITE
                 ? Optional.of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.NOTHING))
                 : Optional.empty());
         writer.submitCommit(group, new HardState(1, 0, 1));

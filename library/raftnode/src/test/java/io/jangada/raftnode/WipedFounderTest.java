@@ -103,7 +103,7 @@ class WipedFounderTest {
         hosts.pause();
 
         assertThat(hosts.node(1, MOVED).status().term()).isEqualTo(1);
-        hosts.cluster.loses = parcel -> false;
+        hosts.cluster.loses = _ -> false;
         hosts.pause();
         hosts.crash(5);
         assertWaitsAndKeepsTheWrite();

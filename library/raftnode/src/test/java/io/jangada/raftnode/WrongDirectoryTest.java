@@ -122,7 +122,7 @@ class WrongDirectoryTest {
         }
 
         voters.restartOn(3, stray);
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.write(2, 1, "true");
         hosts.pause();
         hosts.pause();
@@ -194,7 +194,7 @@ class WrongDirectoryTest {
         hosts.write(1, 1, "wrong");
         hosts.crash(3);
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         cluster.loops.runFor(Cluster.LONG);
 
         assertThat(hosts.node(1, 1).running().group().status().failure())
@@ -216,7 +216,7 @@ class WrongDirectoryTest {
                 () -> hosts.node(1, 1).running().reported().votingRight().hasUnprovenEntries(),
                 "the proof");
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
 
         hosts.awaitVote(1, 1);
     }
@@ -244,7 +244,7 @@ class WrongDirectoryTest {
                     .containsInstanceOf(LeftBehindException.class);
             voters.restartOn(3, cluster.disk(3));
         }
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         hosts.destroy(1, 3);
         hosts.start(3, Hosts.config(1, GroupStart.JOIN, 1, 2, 3));
         hosts.awaitVote(3, 1);
@@ -274,7 +274,7 @@ class WrongDirectoryTest {
         voters.restartOn(3, cluster.disk(3));
         hosts.write(1, 1, "wrong again");
 
-        cluster.loses = parcel -> false;
+        cluster.loses = _ -> false;
         voters.start(2);
         hosts.pause();
 

@@ -162,7 +162,7 @@ final class LogReader implements Closeable {
     private DiskFile open(Path segment) throws IOException {
         try {
             return disk.open(segment);
-        } catch (NoSuchFileException missing) {
+        } catch (NoSuchFileException _) {
             throw new WalCorruptException(segment, 0,
                     "the file is missing, but the log continues in it; if it is on an unmounted "
                             + "volume, mount that volume");

@@ -39,7 +39,7 @@ record Rewrite(List<StoredGroup> groups) {
                 next = page(group, next).getLast().index() + 1;
             }
             return true;
-        } catch (UnreadableException e) {
+        } catch (UnreadableException _) {
             return false;
         }
     }
@@ -48,7 +48,7 @@ record Rewrite(List<StoredGroup> groups) {
             throws UnreadableException {
         try {
             return group.read(shared, from, BATCH_BYTES);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return page(group, from); // The shared window may reach a bad sector that this group does not need.
         }
     }
@@ -66,7 +66,7 @@ record Rewrite(List<StoredGroup> groups) {
     private static List<Entry> readNarrowly(StoredGroup group, long from) throws IOException {
         try {
             return group.read(from, BATCH_BYTES);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return group.read(from, 1);
         }
     }

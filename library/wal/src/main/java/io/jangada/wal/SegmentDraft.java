@@ -59,7 +59,7 @@ final class SegmentDraft implements Closeable {
 
     /** Writes {@code batch}, gives its records to {@code content}, and clears it. */
     void write(BatchBuffer batch, LogContent content) throws IOException {
-        ByteBuffer ignored = batch.seal(format, end, nextBatch);
+        ByteBuffer _ = batch.seal(format, end, nextBatch);
         batch.replay(content, segment, end);
         write(batch);
     }

@@ -133,7 +133,7 @@ final class SegmentPreparer {
         try {
             disk.rename(segment, directory.resolve(SPARE));
             return true;
-        } catch (DiskFullException noRoomForTheName) {
+        } catch (DiskFullException _) {
             return false;
         }
     }
@@ -266,7 +266,7 @@ final class SegmentPreparer {
     void abandon() {
         CompletableFuture<BlankFile> left = prepared;
         if (left != null) {
-            CompletableFuture<?> ignored = left.thenAccept(SegmentPreparer::close);
+            CompletableFuture<?> _ = left.thenAccept(SegmentPreparer::close);
         }
     }
 

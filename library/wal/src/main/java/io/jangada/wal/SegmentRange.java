@@ -47,7 +47,7 @@ record SegmentRange(long first, long last) {
         return names.stream().filter(name -> name.matches("[0-9a-f]{16}-[0-9a-f]{16}\\" + SUFFIX))
                 .map(name -> new SegmentRange(HexFormat.fromHexDigitsToLong(name, 0, 16),
                         HexFormat.fromHexDigitsToLong(name, 17, 33)))
-                .reduce((lower, higher) -> higher);
+                .reduce((_, higher) -> higher);
     }
 
     private boolean isEmpty() {

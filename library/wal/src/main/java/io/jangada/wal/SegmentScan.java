@@ -113,7 +113,7 @@ final class SegmentScan {
     long readLast() throws IOException {
         while (true) {
             switch (readBatch()) {
-                case Batch.Complete ignored -> {
+                case Batch.Complete _ -> {
                 }
                 case Batch.Damaged damaged -> {
                     long contentEnd = reader.contentEnd(at);

@@ -203,7 +203,7 @@ final class Segments {
         if (!lastBatchIsEmpty && fitsActiveSegment(buffer)) {
             try {
                 writeBatch(buffer);
-            } catch (WalFullException ignored) {
+            } catch (WalFullException _) {
                 // The next start cuts an incomplete empty batch.
             }
         }
@@ -249,7 +249,7 @@ final class Segments {
     private void rollIfThereIsRoom(Rewrite rewrite) throws WalException {
         try {
             roll(rewrite, new BatchBuffer());
-        } catch (WalFullException ignored) {
+        } catch (WalFullException _) {
             // The next force tries again, if the old segment cannot take its batch.
         }
     }

@@ -195,7 +195,7 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     private void release(Path path) {
-        holds.computeIfPresent(path, (ignored, count) -> count == 1 ? null : count - 1);
+        holds.computeIfPresent(path, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** The directory of the files. The store leaves its subdirectories alone. */

@@ -136,7 +136,7 @@ final class SpacePlanner {
         hasChanged = true;
         lacksRoom = false;
         unreadable.keySet().removeIf(group -> Rewrite.canRead(content.group(group)));
-        unreadable.replaceAll((group, count) -> count + 1);
+        unreadable.replaceAll((_, count) -> count + 1);
         List<LogContent.ClosedSegment> closed = content.closedSegments();
         Set<Long> holders = new LinkedHashSet<>();
         long gain = 0;

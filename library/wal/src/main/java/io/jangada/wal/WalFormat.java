@@ -28,7 +28,7 @@ public final class WalFormat {
         try (DiskFile file = disk.open(path)) {
             return OptionalInt
                     .of(SegmentHeader.read(file, path, identity, sequences.get(0)).version());
-        } catch (WalCorruptException damaged) { // Wal.open reports the damage.
+        } catch (WalCorruptException _) { // Wal.open reports the damage.
             return OptionalInt.empty();
         }
     }

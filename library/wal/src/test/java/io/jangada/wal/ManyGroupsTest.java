@@ -62,7 +62,7 @@ class ManyGroupsTest {
     void rewriteSharesItsReadsBetweenGroups() throws IOException {
         try (Wal wal = withIdleGroups(1_000, 1 << 20)) {
             var calls = new AtomicLong();
-            memory.faults((call, path) -> {
+            memory.faults((_, _) -> {
                 calls.incrementAndGet();
                 return Optional.empty();
             });

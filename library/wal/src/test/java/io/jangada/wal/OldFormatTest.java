@@ -147,7 +147,7 @@ class OldFormatTest {
                     wal.append(1, vote(term), List.of());
                     try {
                         wal.force();
-                    } catch (WalFullException full) {
+                    } catch (WalFullException _) {
                         wal.force();
                     }
                     allowed = List.of(voted(13, term));

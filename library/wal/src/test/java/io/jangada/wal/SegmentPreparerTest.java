@@ -64,7 +64,7 @@ final class SegmentPreparerTest {
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.1, 0.5, 1})
     void aFileThatTheLogNeedsEarlyIsBlankToItsEnd(double usedShare) throws IOException {
-        for (Executor background : List.<Executor>of(Runnable::run, neverRuns -> {})) {
+        for (Executor background : List.<Executor>of(Runnable::run, _ -> {})) {
             SegmentPreparer preparer = withSpare(background);
             preparer.keepPace(usedShare);
             preparer.take(BYTES).close();

@@ -86,7 +86,7 @@ class SlotFileTest {
                     last = Optional.of(FIRST);
                     file.write(SECOND);
                     last = Optional.of(SECOND);
-                } catch (IOException crash) {
+                } catch (IOException _) {
                     assertThat(disk.isCrashed()).isTrue();
                 }
                 disk.crash();

@@ -107,7 +107,7 @@ class SnapshotFaultTest {
     private static void failEachCall(Set<DiskError> errors) throws IOException {
         Script whole = new Script();
         List<DiskCall> calls = new ArrayList<>();
-        whole.disk.faults((call, path) -> {
+        whole.disk.faults((call, _) -> {
             calls.add(call);
             return Optional.empty();
         });
@@ -128,10 +128,10 @@ class SnapshotFaultTest {
         String when = "call " + at + ", " + failing + ", " + fault;
         Script script = new Script();
         int[] seen = {0};
-        script.disk.faults((call, path) -> seen[0]++ == at ? Optional.of(fault) : Optional.empty());
+        script.disk.faults((_, _) -> seen[0]++ == at ? Optional.of(fault) : Optional.empty());
         try {
             script.run(1);
-        } catch (IOException failed) {
+        } catch (IOException _) {
             assertThat(script.inFlight).as(when).isLessThanOrEqualTo(2);
         }
         assertThat(script.disk.openFiles()).as(when).isZero();
@@ -153,7 +153,7 @@ class SnapshotFaultTest {
         MemoryDisk disk = new MemoryDisk();
         disk.createDirectories(DIRECTORY);
         var file = new SnapshotTemporary(disk, DIRECTORY.resolve("large.tmp"), () -> {});
-        disk.faults((call, path) -> call == DiskCall.FORCE
+        disk.faults((call, _) -> call == DiskCall.FORCE
                 ? Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING))
                 : Optional.empty());
         file.append(ByteBuffer.allocate(SnapshotTemporary.FORCE_BYTES - 1));

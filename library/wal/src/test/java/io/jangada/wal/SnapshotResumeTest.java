@@ -138,7 +138,7 @@ class SnapshotResumeTest {
         SnapshotReceiver left = store.receive(1, ID);
         left.suspend();
         assertThat(theirs.list(DIRECTORY)).hasSize(1);
-        SnapshotStore ignored = SnapshotStore.open(theirs, DIRECTORY, new WalIdentity(0xc1, 2),
+        SnapshotStore _ = SnapshotStore.open(theirs, DIRECTORY, new WalIdentity(0xc1, 2),
                 1);
         assertThat(theirs.list(DIRECTORY)).isEmpty();
     }

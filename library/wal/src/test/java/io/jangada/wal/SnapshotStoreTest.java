@@ -120,7 +120,7 @@ class SnapshotStoreTest {
     void onlyTheOpeningListsTheDirectory() throws IOException {
         write(open(), 1, ID, state(1));
         SnapshotStore store = open();
-        disk.faults((call, path) -> {
+        disk.faults((call, _) -> {
             assertThat(call).isNotEqualTo(DiskCall.LIST);
             return Optional.empty();
         });

@@ -103,7 +103,7 @@ class WalDamageTest {
                 try {
                     assertThat(groups(damaged)).as("closes %s bit %s", closes, bit)
                             .isEqualTo(expected);
-                } catch (WalException e) {
+                } catch (WalException _) {
                     found++;
                 }
             }
@@ -125,7 +125,7 @@ class WalDamageTest {
                 try {
                     assertThat(groups(damaged)).as("closes %s sector at %s", closes, at)
                             .isEqualTo(expected);
-                } catch (WalException e) {
+                } catch (WalException _) {
                     found++;
                 }
             }
@@ -176,7 +176,7 @@ class WalDamageTest {
             }
             assertThat(recovered).last().isEqualTo(expected.getLast());
             return false;
-        } catch (WalException e) {
+        } catch (WalException _) {
             return true;
         }
     }
@@ -337,7 +337,7 @@ class WalDamageTest {
     void aSegmentWhoseCallsAllFailIsNoDamage() throws IOException {
         MemoryDisk disk = threeSegments();
         List<WalRecovery.Group> written = open(disk.copy()).groups();
-        disk.faults((call, path) -> fault(path.equals(segment(3)), DiskError.EIO));
+        disk.faults((_, path) -> fault(path.equals(segment(3)), DiskError.EIO));
 
         assertThatThrownBy(() -> open(disk)).isInstanceOf(IOException.class)
                 .isNotInstanceOf(WalException.class).hasMessageContaining(segment(3).toString());

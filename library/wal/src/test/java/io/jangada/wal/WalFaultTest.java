@@ -39,7 +39,7 @@ class WalFaultTest {
         void force(Wal wal) throws WalException {
             try {
                 wal.force();
-            } catch (WalFullException full) {
+            } catch (WalFullException _) {
                 wal.force();
             }
         }
@@ -116,7 +116,7 @@ class WalFaultTest {
     }
 
     private static DiskFaults noRoom(DiskFault.Done done) {
-        return (call, path) -> call == DiskCall.WRITE
+        return (call, _) -> call == DiskCall.WRITE
                 ? Optional.of(new DiskFault(DiskError.ENOSPC, done))
                 : Optional.empty();
     }
@@ -165,7 +165,7 @@ class WalFaultTest {
             WalRecovery recovery = WalFixture.open(disk);
             recovery.wal().close();
             assertThat(recovery.groups()).as(when).isIn(script.history);
-        } catch (WalCorruptException noticed) {
+        } catch (WalCorruptException _) {
             assertThat(disk.openFiles()).as(when).isZero();
         }
     }

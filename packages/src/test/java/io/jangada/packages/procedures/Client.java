@@ -93,7 +93,7 @@ final class Client {
         try {
             return pod.isReady()
                     && Http.text("http://" + pod.address() + ":2381/readyz").startsWith("ok");
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -61,7 +61,7 @@ final class Observer implements AutoCloseable {
                     && !ignoredPods.contains(name)) {
                 try {
                     write(pod);
-                } catch (IOException ignored) { // The outcome is unknown.
+                } catch (IOException _) { // The outcome is unknown.
                 }
             }
         }

@@ -32,7 +32,7 @@ record Sync(Release release) {
         for (Object document : new Yaml().loadAll(Files.readString(terminal.file("synced.yaml")))) {
             JsonNode object = new ObjectMapper().valueToTree(document);
             waves.computeIfAbsent(object.at(PREFIX + "sync-wave").asInt(),
-                    wave -> new ArrayList<>()).add(object);
+                    _ -> new ArrayList<>()).add(object);
         }
         for (var wave : waves.entrySet()) {
             kubectl("apply", wave.getValue(), "");

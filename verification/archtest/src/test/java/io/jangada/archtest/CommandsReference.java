@@ -26,7 +26,7 @@ final class CommandsReference {
     private CommandsReference() {}
 
     static String text() {
-        CommandLine program = Main.commandLine().setDefaultValueProvider(ignored -> null); // The page must not show this machine's variables.
+        CommandLine program = Main.commandLine().setDefaultValueProvider(_ -> null); // The page must not show this machine's variables.
         return Markdown.section("Flags of all client commands",
                 list(CommandSpec.forAnnotatedObject(new ClientOptions()).args()))
                 + new CommandsReference().below(program.getCommandSpec());
@@ -95,7 +95,7 @@ final class CommandsReference {
 
     private String firstUse(String command, ArgSpec argument) {
         return argument.isOption() && item(argument).length() > REPEATED_CHARS_MAX
-                ? firstUses.computeIfAbsent(item(argument), ignored -> command)
+                ? firstUses.computeIfAbsent(item(argument), _ -> command)
                 : command;
     }
 

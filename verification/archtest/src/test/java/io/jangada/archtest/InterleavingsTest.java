@@ -55,7 +55,7 @@ class InterleavingsTest {
     /** Lincheck allows no work on paths, so this disk only says that nothing exists. */
     private static final AddressFile NO_FILE = AddressFile.ofHost(
             (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class},
-                    (proxy, method, arguments) -> false),
+                    (_, _, _) -> false),
             Path.of("/peers"));
     private static final GroupConfig CONFIG = GroupConfig
             .builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build();
@@ -75,8 +75,8 @@ class InterleavingsTest {
     void noStaleReadStaysInItsQueue() {
         explore(() -> {
             AtomicInteger ready = new AtomicInteger();
-            var reads = new QueuedReads(group(), event -> true, effect -> {}, applyLoop(1),
-                    read -> ready.incrementAndGet(), (read, why) -> {});
+            var reads = new QueuedReads(group(), _ -> true, _ -> {}, applyLoop(1),
+                    _ -> ready.incrementAndGet(), (_, _) -> {});
             Runnable read = () -> reads.add(new CompletableFuture<>());
             race(read, read);
             return ready.get() == 2;
@@ -87,7 +87,7 @@ class InterleavingsTest {
     void groupStopsOnce() {
         explore(() -> {
             AtomicInteger stops = new AtomicInteger();
-            GroupLoop loop = groupLoop(new InPlace(), stop -> stops.incrementAndGet());
+            GroupLoop loop = groupLoop(new InPlace(), _ -> stops.incrementAndGet());
             Runnable stop = () -> loop.post(new GroupEvent.Stop(null));
             race(stop, stop);
             return stops.get() == 1;
@@ -177,13 +177,13 @@ class InterleavingsTest {
         Network network = new LoopbackHub().join(1, Runnable::run);
         return new Peers(
                 1, network, new AddressBook(1, network,
-                        NO_FILE, task -> {}),
+                        NO_FILE, _ -> {}),
                 () -> 0);
     }
 
     private static ApplyLoop applyLoop(int threadCount) {
-        return new ApplyPool(new InPlace(), 1, threadCount, () -> 1, failure -> {})
-                .newLoop(() -> false, failure -> {}, false);
+        return new ApplyPool(new InPlace(), 1, threadCount, () -> 1, _ -> {})
+                .newLoop(() -> false, _ -> {}, false);
     }
 
     /* No race here asks the core or the peers, and Lincheck would take long to instrument them. */
@@ -193,7 +193,7 @@ class InterleavingsTest {
                 implements
                     CoreView {}
         return new Group(CONFIG, 1, new NoCore(null, null, 0, 0), AppliedState.NONE, null,
-                entry -> entry, () -> 0, (level, event, group) -> Level.TRACE, effect -> {});
+                entry -> entry, () -> 0, (_, _, _) -> Level.TRACE, _ -> {});
     }
 
     private static GroupLoop groupLoop(EventLoop loop, Consumer<GroupEvent> steps) {

@@ -59,7 +59,7 @@ final class ModulePath {
     private static boolean isModule(Path path) {
         try {
             return !ModuleFinder.of(path).findAll().isEmpty();
-        } catch (FindException ignored) {
+        } catch (FindException _) {
             return false;
         }
     }

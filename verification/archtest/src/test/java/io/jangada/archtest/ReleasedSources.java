@@ -84,7 +84,7 @@ final class ReleasedSources {
             return new ProcessBuilder(
                     Stream.concat(Stream.of("git"), Stream.of(arguments)).toList())
                     .directory(Checkout.ROOT.toFile()).redirectError(Redirect.INHERIT).start();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return abort("needs git");
         }
     }

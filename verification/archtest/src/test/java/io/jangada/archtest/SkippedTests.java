@@ -45,7 +45,7 @@ final class SkippedTests {
             for (Path report : reports.toList()) {
                 try (InputStream in = Files.newInputStream(report)) {
                     read(XMLInputFactory.newDefaultFactory().createXMLStreamReader(in), lines);
-                } catch (XMLStreamException ignored) {
+                } catch (XMLStreamException _) {
                     lines.add(root.relativize(report)
                             + ": unknown, because this report is malformed");
                 }

@@ -148,7 +148,7 @@ record Directive(int line, String text, String command, List<Argument> arguments
     static long id(String text) {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException ignored) {
+        } catch (NumberFormatException _) {
             throw new IllegalArgumentException("not a number: " + text);
         }
     }

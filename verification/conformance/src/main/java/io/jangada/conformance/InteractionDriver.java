@@ -134,7 +134,7 @@ final class InteractionDriver implements Driver {
     private static Predicate<Letter> ofType(Directive directive) {
         Optional<String> type = directive.value("type");
         if (type.isEmpty()) {
-            return letter -> true;
+            return _ -> true;
         }
         if (!Text.MESSAGE_TYPES.contains(type.get())) {
             throw new IllegalArgumentException("no type of messages: " + type.get());
@@ -221,7 +221,7 @@ final class InteractionDriver implements Driver {
                 TracedNode::handleReady);
         busy |= headedIf(chosen,
                 node -> mail.stream().anyMatch(letter -> letter.to() == node.id()),
-                "receiving messages", node -> deliver(node, letter -> true));
+                "receiving messages", node -> deliver(node, _ -> true));
         busy |= headedIf(chosen, TracedNode::hasAppendWork, "processing append thread", node -> {
             while (node.hasAppendWork()) {
                 node.runAppendThread();

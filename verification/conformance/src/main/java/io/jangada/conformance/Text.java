@@ -126,21 +126,21 @@ final class Text {
     /** The name of the type of {@code message}. */
     static String type(Message message) {
         return switch (message) {
-            case Message.Propose ignored -> "MsgProp";
-            case Message.AppendRequest ignored -> "MsgApp";
-            case Message.AppendResponse ignored -> "MsgAppResp";
-            case Message.AppendReject ignored -> "MsgAppResp";
-            case Message.VoteRequest ignored -> "MsgVote";
-            case Message.VoteResponse ignored -> "MsgVoteResp";
-            case Message.PreVoteRequest ignored -> "MsgPreVote";
-            case Message.PreVoteResponse ignored -> "MsgPreVoteResp";
-            case Message.InstallSnapshot ignored -> "MsgSnap";
-            case Message.Heartbeat ignored -> "MsgHeartbeat";
-            case Message.HeartbeatResponse ignored -> "MsgHeartbeatResp";
-            case Message.ReadIndexRequest ignored -> "MsgReadIndex";
-            case Message.ReadIndexResponse ignored -> "MsgReadIndexResp";
-            case Message.TransferLeader ignored -> "MsgTransferLeader";
-            case Message.TimeoutNow ignored -> "MsgTimeoutNow";
+            case Message.Propose _ -> "MsgProp";
+            case Message.AppendRequest _ -> "MsgApp";
+            case Message.AppendResponse _ -> "MsgAppResp";
+            case Message.AppendReject _ -> "MsgAppResp";
+            case Message.VoteRequest _ -> "MsgVote";
+            case Message.VoteResponse _ -> "MsgVoteResp";
+            case Message.PreVoteRequest _ -> "MsgPreVote";
+            case Message.PreVoteResponse _ -> "MsgPreVoteResp";
+            case Message.InstallSnapshot _ -> "MsgSnap";
+            case Message.Heartbeat _ -> "MsgHeartbeat";
+            case Message.HeartbeatResponse _ -> "MsgHeartbeatResp";
+            case Message.ReadIndexRequest _ -> "MsgReadIndex";
+            case Message.ReadIndexResponse _ -> "MsgReadIndexResp";
+            case Message.TransferLeader _ -> "MsgTransferLeader";
+            case Message.TimeoutNow _ -> "MsgTimeoutNow";
         };
     }
 
@@ -160,14 +160,14 @@ final class Text {
             case Message.PreVoteResponse m -> line.rejectedUnless(m.granted());
             case Message.InstallSnapshot m -> line.snapshot(m.snapshot());
             case Message.Heartbeat m -> line.commit(m.commit());
-            case Message.HeartbeatResponse ignored -> {
+            case Message.HeartbeatResponse _ -> {
             }
             case Message.ReadIndexRequest m -> line.entries(context(m.context()));
             case Message.ReadIndexResponse m -> line.log(new EntryId(0, m.index()))
                     .entries(context(m.context()));
-            case Message.TransferLeader ignored -> {
+            case Message.TransferLeader _ -> {
             }
-            case Message.TimeoutNow ignored -> {
+            case Message.TimeoutNow _ -> {
             }
         }
         return line.toString();

@@ -41,7 +41,7 @@ final class TraceFile {
     private static List<String> lines(Path file) throws IOException, MalformedTraceException {
         try {
             return Files.readAllLines(file);
-        } catch (CharacterCodingException ignored) {
+        } catch (CharacterCodingException _) {
             throw new MalformedTraceException(1, "not UTF-8");
         }
     }

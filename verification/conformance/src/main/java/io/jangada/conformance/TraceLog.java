@@ -233,9 +233,9 @@ final class TraceLog implements RaftTracer {
         String reason = switch (refusal) {
             case ConfChangeRefusal.Pending p -> "possible unapplied conf change at index "
                     + p.index() + " (applied to " + p.applied() + ")";
-            case ConfChangeRefusal.MustLeaveJoint ignored -> "must transition out of joint config"
+            case ConfChangeRefusal.MustLeaveJoint _ -> "must transition out of joint config"
                     + " first";
-            case ConfChangeRefusal.NotJoint ignored -> "not in joint state; refusing empty conf"
+            case ConfChangeRefusal.NotJoint _ -> "not in joint state; refusing empty conf"
                     + " change";
             case ConfChangeRefusal.Impossible impossible -> impossible.explanation();
         };

@@ -113,14 +113,14 @@ final class TracedNode {
     private void deliver(Message message) {
         boolean own = message.from() == id && message.to() == id;
         switch (own ? core.step(new LocalEvent.Released(message)) : core.step(message)) {
-            case StepOutcome.Accepted ignored -> {
+            case StepOutcome.Accepted _ -> {
             }
-            case StepOutcome.Dropped ignored -> {
+            case StepOutcome.Dropped _ -> {
                 if (message instanceof Message.Propose) {
                     out.println(DROPPED);
                 }
             }
-            case StepOutcome.PeerNotFound ignored -> out
+            case StepOutcome.PeerNotFound _ -> out
                     .println("raft: cannot step as peer not found");
             case StepOutcome.Malformed malformed -> out.println("malformed: " + malformed.flaw());
         }

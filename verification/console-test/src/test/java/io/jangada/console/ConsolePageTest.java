@@ -174,7 +174,7 @@ class ConsolePageTest {
         Pages.trace(page, "A read");
         page.waitForCondition(() -> !held.isEmpty());
 
-        page.route("**/console/api/unanswered", ignored -> {});
+        page.route("**/console/api/unanswered", _ -> {});
         assertThat(page.evaluate(
                 "import('/console/api.js').then(api => api.askBriefly('unanswered').catch(api.reason))"))
                 .isEqualTo("the member did not respond within 3 s");

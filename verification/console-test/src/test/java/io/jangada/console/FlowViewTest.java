@@ -359,7 +359,7 @@ class FlowViewTest {
     private static String commandLine(Path process) {
         try {
             return Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1);
-        } catch (IOException ended) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -63,7 +63,7 @@ final class Keys implements AutoCloseable {
     }
 
     void deleteAll() {
-        var ignored = kv.deleteRange(
+        var _ = kv.deleteRange(
                 DeleteRangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"))
                         .build());
     }

@@ -52,7 +52,7 @@ final class Pages implements BeforeEachCallback, AfterEachCallback {
     @Override
     public void beforeEach(ExtensionContext test) {
         browsers = test.getRoot().getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(Browsers.class, ignored -> new Browsers(), Browsers.class);
+                .computeIfAbsent(Browsers.class, _ -> new Browsers(), Browsers.class);
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
     }
 

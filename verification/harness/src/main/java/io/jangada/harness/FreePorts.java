@@ -61,7 +61,7 @@ public final class FreePorts {
     private boolean maybeTakeBlock(int firstPort) throws IOException {
         try {
             marks.add(new DatagramSocket(firstPort, InetAddress.getLoopbackAddress()));
-        } catch (BindException taken) {
+        } catch (BindException _) {
             return false;
         }
         if (marks.size() > HELD_BLOCKS_MAX) {
@@ -74,7 +74,7 @@ public final class FreePorts {
         try {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
             return true;
-        } catch (BindException taken) {
+        } catch (BindException _) {
             return false;
         }
     }

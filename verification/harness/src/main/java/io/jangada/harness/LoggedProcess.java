@@ -167,7 +167,7 @@ public final class LoggedProcess implements AutoCloseable {
             in.skipNBytes(offsetBytes);
             // Files.readString would refuse a log that ends within a character.
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (NoSuchFileException notStarted) {
+        } catch (NoSuchFileException _) {
             return "";
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

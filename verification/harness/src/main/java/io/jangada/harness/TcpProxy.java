@@ -28,7 +28,7 @@ public final class TcpProxy implements AutoCloseable {
 
     /** The faults of one direction of a connection. Its methods may block, which delays that direction. */
     public interface Filter {
-        Filter PASS = (piece, count) -> true;
+        Filter PASS = (_, _) -> true;
 
         /** Whether the first {@code count} bytes of {@code piece} reach the receiver. The filter may change them. */
         boolean passes(byte[] piece, int count) throws InterruptedException;
@@ -65,7 +65,7 @@ public final class TcpProxy implements AutoCloseable {
                 connections.add(connection);
                 startThread(() -> connection.serve(handler));
             }
-        } catch (IOException closed) {
+        } catch (IOException _) {
             disconnect(); // A connection may have arrived while the proxy closed.
         }
     }
@@ -94,7 +94,7 @@ public final class TcpProxy implements AutoCloseable {
         private void serve(Handler handler) {
             try {
                 handler.handle(this);
-            } catch (IOException ignored) {
+            } catch (IOException _) {
                 // The target does not listen, or the connection is already closed.
             } finally {
                 close();
@@ -133,7 +133,7 @@ public final class TcpProxy implements AutoCloseable {
                     }
                 }
                 filter.senderClosed();
-            } catch (IOException | InterruptedException ignored) {
+            } catch (IOException | InterruptedException _) {
                 // The connection has failed, and this thread ends with it.
             } finally {
                 close();
@@ -145,7 +145,7 @@ public final class TcpProxy implements AutoCloseable {
             for (Socket socket : List.of(client, target)) {
                 try {
                     socket.close();
-                } catch (IOException ignored) {
+                } catch (IOException _) {
                     // The other socket must close all the same.
                 }
             }

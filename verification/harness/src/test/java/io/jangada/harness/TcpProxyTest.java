@@ -21,7 +21,7 @@ class TcpProxyTest {
     TcpProxyTest() throws IOException {
         target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         proxy = new TcpProxy(0, target.getLocalPort(),
-                connection -> connection.forward(1, (piece, count) -> piece[0] != 0, Filter.PASS));
+                connection -> connection.forward(1, (piece, _) -> piece[0] != 0, Filter.PASS));
     }
 
     @Test

@@ -60,7 +60,7 @@ final class Fleet {
         throw new AssertionError(thrown);
     });
     private final LoopbackHub hub = new LoopbackHub(
-            (parcel, deliver, lose) -> carry(parcel, deliver));
+            (parcel, deliver, _) -> carry(parcel, deliver));
     private final SplittableRandom random = new SplittableRandom(1);
     private final Map<Long, MemoryDisk> disks = new TreeMap<>();
     private final Map<Long, List<Member>> groups = new TreeMap<>();
@@ -83,7 +83,7 @@ final class Fleet {
     private void open(long id) throws IOException {
         MemberLoops loops = new MemberLoops(time, Long.toString(id),
                 1 + random.nextDouble(DRIFT_MAX));
-        MemoryDisk disk = disks.computeIfAbsent(id, ignored -> MemoryDisk.withWindowsRules());
+        MemoryDisk disk = disks.computeIfAbsent(id, _ -> MemoryDisk.withWindowsRules());
         disk.beforeForces(() -> {
             loops.find("wal-").filter(EventLoop::inLoop)
                     .ifPresent(wal -> wal.spend(FORCE.toNanos()));
@@ -103,7 +103,7 @@ final class Fleet {
     /* The courier sees neither the content of a note nor the messages to a dead host. */
     private Network counted(Network network) {
         return (Network) Proxy.newProxyInstance(Network.class.getClassLoader(),
-                new Class<?>[]{Network.class}, (proxy, method, arguments) -> {
+                new Class<?>[]{Network.class}, (_, method, arguments) -> {
                     if (method.getName().equals("send")) {
                         costs.countMessage();
                     } else if (method.getName().equals("sendNote")) {
@@ -179,7 +179,7 @@ final class Fleet {
         host.loops().end();
         running.keySet().forEach(peer -> hub.disconnect(peer, id));
         host.host().network().close();
-        disks.computeIfPresent(id, (ignored, disk) -> disk.afterCrash());
+        disks.computeIfPresent(id, (_, disk) -> disk.afterCrash());
         awaitSleep();
     }
 

@@ -55,7 +55,7 @@ final class Hunt {
         try {
             Files.createDirectory(folder);
             return true;
-        } catch (FileAlreadyExistsException another) {
+        } catch (FileAlreadyExistsException _) {
             return false;
         }
     }

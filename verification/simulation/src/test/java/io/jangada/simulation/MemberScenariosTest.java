@@ -189,7 +189,7 @@ class MemberScenariosTest {
     @Test
     void memberWithoutSnapshotAndAddressFileIsRepaired() throws IOException {
         growAfterASnapshot();
-        var unused = cluster.result(cluster.node(1).takeSnapshot());
+        var _ = cluster.result(cluster.node(1).takeSnapshot());
         cluster.runSeconds(1);
         MemoryDisk disk = diskWithoutSnapshots();
         empty(disk, "peers");
@@ -214,7 +214,7 @@ class MemberScenariosTest {
     void formerOnlyVoterWaitsForNoImpossibleRepair() throws IOException {
         growAfterASnapshot();
         cluster.drop(Message.AppendResponse.class);
-        var unused = cluster.node(1).changeMembership(new ConfChange.V2(ConfChangeTransition.AUTO,
+        var _ = cluster.node(1).changeMembership(new ConfChange.V2(ConfChangeTransition.AUTO,
                 List.of(new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, 2)), Bytes.EMPTY));
         cluster.runMillis(100);
         assertThat(cluster.status(3).last().index()).isGreaterThan(cluster.status(1).commit());
@@ -229,7 +229,7 @@ class MemberScenariosTest {
         cluster.bootstrap(1);
         cluster.elect(1);
         cluster.write(1, "alone");
-        var unused = cluster.result(cluster.node(1).takeSnapshot());
+        var _ = cluster.result(cluster.node(1).takeSnapshot());
         cluster.join(2, 1);
         cluster.join(3, 1);
         cluster.runSeconds(2);
@@ -396,7 +396,7 @@ class MemberScenariosTest {
         cluster.elect(1);
         cluster.write(1, "first");
         cluster.isolate(1);
-        var unused = List.of(cluster.propose(1, "replaced"), cluster.propose(1, "replaced too"));
+        var _ = List.of(cluster.propose(1, "replaced"), cluster.propose(1, "replaced too"));
         cluster.elect(2);
         MemoryDisk copy = cluster.disk(1).copy();
         cluster.write(2, "second");
@@ -468,7 +468,7 @@ class MemberScenariosTest {
         cluster.bootstrap(4);
         cluster.elect(1);
         cluster.pauseApplyLoop(1);
-        var unused = cluster.node(1).changeMembership(new ConfChange.V1(0,
+        var _ = cluster.node(1).changeMembership(new ConfChange.V1(0,
                 new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 4), Bytes.EMPTY));
         cluster.runMillis(10);
         cluster.isolate(3);
@@ -479,7 +479,7 @@ class MemberScenariosTest {
 
         List<Long> voters = new ArrayList<>();
         cluster.whenSent(Message.ReadIndexResponse.class,
-                answer -> voters.addAll(cluster.status(1).confState().voters()));
+                _ -> voters.addAll(cluster.status(1).confState().voters()));
         cluster.resumeApplyLoop(1);
 
         assertThat(cluster.result(read)).isInstanceOf(ReadResult.Ready.class);
@@ -521,7 +521,7 @@ class MemberScenariosTest {
         cluster.await("a snapshot", cluster.node(1).takeSnapshot()::isDone);
         cluster.afterLoad(() -> Thread.currentThread().interrupt());
         MemoryDisk disk = cluster.disk(1).afterCrash();
-        disk.faults((call, path) -> Thread.currentThread().isInterrupted()
+        disk.faults((_, _) -> Thread.currentThread().isInterrupted()
                 ? Optional.of(new DiskFault(DiskError.EBADF, DiskFault.Done.NOTHING))
                 : Optional.empty());
 

@@ -64,9 +64,9 @@ final class ScriptedCluster {
     private final SplittableRandom random = new SplittableRandom(Long.getLong("jangada.seed", 1));
     private final List<Member> members = new ArrayList<>();
     private final Map<Long, Running> running = new TreeMap<>();
-    private Predicate<Parcel> dropped = parcel -> false;
-    private Consumer<Message> listener = message -> {};
-    private Predicate<Parcel> delayed = parcel -> false;
+    private Predicate<Parcel> dropped = _ -> false;
+    private Consumer<Message> listener = _ -> {};
+    private Predicate<Parcel> delayed = _ -> false;
     private Runnable afterLoad = () -> {};
     private Set<Long> candidates = Set.of();
     private LogLimits logLimits = LogLimits.DEFAULT;
@@ -191,7 +191,7 @@ final class ScriptedCluster {
     }
 
     void heal() {
-        dropped = parcel -> false;
+        dropped = _ -> false;
     }
 
     static boolean has(Parcel parcel, Class<? extends Message> type) {

@@ -45,7 +45,7 @@ final class ScriptedWorld {
 
     /** Plays {@code script} in a world that has machines for so many voters. No process runs at first. */
     static void run(int voters, Script script) {
-        run(voters, any -> true, script);
+        run(voters, _ -> true, script);
     }
 
     /** As {@link #run(int, Script)}, in a scenario that {@code fits}. */
@@ -58,7 +58,7 @@ final class ScriptedWorld {
 
     /** As {@link #run}, with four hosts that have shards, and that replace a leader at once if it is gone. The checks allow for partitions. */
     static void runShards(Script script) {
-        runShards(any -> true, script);
+        runShards(_ -> true, script);
     }
 
     /** As {@link #runShards(Script)}, in a scenario that {@code fits}. */

@@ -116,7 +116,7 @@ class SimulatorScenariosTest {
             file.write(Bytes.utf8("the records of a log").asByteBuffer(), 0);
         }
         disk.faults(
-                (call, path) -> Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING)));
+                (_, _) -> Optional.of(new DiskFault(DiskError.EIO, DiskFault.Done.NOTHING)));
         DiskDamage damage = new DiskDamage(new Trace(new VirtualEventLoops().clock()),
                 Chance.of(SEED, "damage"));
 
@@ -532,10 +532,10 @@ class SimulatorScenariosTest {
         var probe = new Message.AppendRequest(3, 1, 7, new EntryId(7, 20), List.of(), 20);
         var refusal = new Message.AppendReject(1, 3, 7, 20, new EntryId(6, 18));
 
-        IntStream.range(0, 150).forEach(ignored -> rejects.sent(probe));
-        IntStream.range(0, 150).forEach(ignored -> rejects.sent(refusal));
+        IntStream.range(0, 150).forEach(_ -> rejects.sent(probe));
+        IntStream.range(0, 150).forEach(_ -> rejects.sent(refusal));
 
-        assertThatThrownBy(() -> IntStream.range(0, 150).forEach(ignored -> {
+        assertThatThrownBy(() -> IntStream.range(0, 150).forEach(_ -> {
             rejects.sent(probe);
             rejects.sent(refusal);
         })).hasMessageContaining("a refused append is not repeated at once");
@@ -612,7 +612,7 @@ class SimulatorScenariosTest {
             await(world, "it is ready", only.process().orElseThrow()::isReady);
             RaftNode<?> node = only.process().orElseThrow().node();
             long before = node.status().commit();
-            var unused = node.changeMembership(new ConfChange.V2(
+            var _ = node.changeMembership(new ConfChange.V2(
                     ConfChangeTransition.JOINT_IMPLICIT,
                     List.of(new ConfChangeSingle(ConfChangeType.ADD_NODE, 2)), Bytes.EMPTY));
             await(world, "the change is committed", () -> node.status().commit() > before);

@@ -131,7 +131,7 @@ public final class Chain {
     }
 
     private Optional<Segment.Link> link(long segment) throws IOException {
-        load(List.of(this), chain -> Stream.of(segment(segment)));
+        load(List.of(this), _ -> Stream.of(segment(segment)));
         return damage.containsKey(segment(segment))
                 ? Optional.empty()
                 : Optional.ofNullable(links.get(segment));
@@ -185,7 +185,7 @@ public final class Chain {
     }
 
     private List<Span> spans(List<Long> starts) throws IOException {
-        load(List.of(this), chain -> starts.stream().map(this::manifestAfter));
+        load(List.of(this), _ -> starts.stream().map(this::manifestAfter));
         List<Span> spans = new ArrayList<>();
         long reach = 0;
         for (long first : starts) {

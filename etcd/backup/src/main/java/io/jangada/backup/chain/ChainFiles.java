@@ -38,7 +38,7 @@ public record ChainFiles(Destination destination, Progress progress) {
         List<Long> numbers = destination.folders().stream()
                 .flatMap(folder -> FileName.chainOf(folder).stream())
                 .filter(number -> number > older).sorted().toList();
-        try (var listings = new ReadAhead<Long, Chain>(numbers, number -> 0,
+        try (var listings = new ReadAhead<Long, Chain>(numbers, _ -> 0,
                 number -> chain(number, 0))) {
             while (listings.hasNext()) {
                 chains.add(listings.next());
@@ -111,7 +111,7 @@ public record ChainFiles(Destination destination, Progress progress) {
     private boolean store(FileName file, ByteString packed) throws IOException {
         try {
             destination.create(file.toString(), packed::writeTo);
-        } catch (FileAlreadyExistsException ignored) {
+        } catch (FileAlreadyExistsException _) {
             return readBack(file).equals(packed); // An earlier try may have succeeded.
         }
         ByteString stored = readBack(file);

@@ -19,10 +19,10 @@ public final class DamagedFileException extends IOException {
 
     DamagedFileException(FileName file, IOException cause) {
         this(file, switch (cause) {
-            case NoSuchFileException ignored -> "is missing";
+            case NoSuchFileException _ -> "is missing";
             case UnreadableFileException refused ->
                 (refused.isArchived() ? "is archived: " : "is unreadable: ") + refused.getMessage();
-            case EOFException ignored -> "is damaged: it ends too early";
+            case EOFException _ -> "is damaged: it ends too early";
             default -> "is damaged: " + cause.getMessage();
         });
         initCause(cause);

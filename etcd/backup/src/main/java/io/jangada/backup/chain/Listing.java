@@ -55,7 +55,7 @@ final class Listing {
 
     private void addPages(List<String> starts) throws IOException {
         String before = reached;
-        try (var pages = new ReadAhead<String, Destination.Page>(starts, start -> 0,
+        try (var pages = new ReadAhead<String, Destination.Page>(starts, _ -> 0,
                 start -> destination.page(folder, start))) {
             while (!isComplete && pages.hasNext() && pages.nextItem().compareTo(reached) <= 0) {
                 add(pages.next());

@@ -65,7 +65,7 @@ final class ReadAhead<T, R> implements AutoCloseable {
             Throwables.throwIfInstanceOf(cause, IOException.class);
             Throwables.throwIfUnchecked(cause);
             throw new IllegalStateException(failed);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }

@@ -36,7 +36,7 @@ public final class ReadableEnds {
                 }
             }
             return ends;
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading the backup chains");
         } finally {

@@ -68,7 +68,7 @@ final class ResumingDownload extends InputStream {
     private void pause(Duration pause) throws InterruptedIOException {
         try {
             Thread.sleep(pause);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("reading " + file + " was interrupted");
         }
@@ -80,7 +80,7 @@ final class ResumingDownload extends InputStream {
             if (in != null) {
                 in.close();
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // The file's checksum shows whether all bytes have arrived.
         }
         in = null;

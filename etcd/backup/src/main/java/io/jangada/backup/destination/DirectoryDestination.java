@@ -54,7 +54,7 @@ public final class DirectoryDestination implements Destination {
             } else {
                 Files.createDirectory(directory);
             }
-        } catch (FileAlreadyExistsException ignored) {
+        } catch (FileAlreadyExistsException _) {
             existing(directory);
         }
         new FileDisk().syncDirectory(parent);
@@ -79,7 +79,7 @@ public final class DirectoryDestination implements Destination {
     private List<String> names(String folder) throws IOException {
         try (Stream<Path> files = Files.list(existing(root).resolve(folder))) {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
-        } catch (NoSuchFileException ignored) {
+        } catch (NoSuchFileException _) {
             existing(root);
             return List.of();
         } catch (UncheckedIOException failed) {
@@ -99,7 +99,7 @@ public final class DirectoryDestination implements Destination {
                         sizes.put(name, file.size());
                     }
                 }
-            } catch (NoSuchFileException ignored) {
+            } catch (NoSuchFileException _) {
                 existing(root);
             }
         }
@@ -157,7 +157,7 @@ public final class DirectoryDestination implements Destination {
             Files.createLink(file, part);
         } catch (FileAlreadyExistsException taken) {
             throw taken;
-        } catch (FileSystemException | UnsupportedOperationException ignored) {
+        } catch (FileSystemException | UnsupportedOperationException _) {
             Files.move(part, file);
         }
     }
@@ -170,7 +170,7 @@ public final class DirectoryDestination implements Destination {
             if (Files.isDirectory(file.resolveSibling(""), LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(file.resolveSibling(""));
             }
-        } catch (DirectoryNotEmptyException ignored) {
+        } catch (DirectoryNotEmptyException _) {
             // The folder has more files.
         }
     }

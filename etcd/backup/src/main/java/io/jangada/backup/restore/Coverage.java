@@ -77,7 +77,7 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
             case Moment.AtRevision(long revision) ->
                 mayInclude(revision, BackupHeader::getRevision);
             case Moment.AtTime time -> mayInclude(time.millis(), BackupHeader::getTimeMillis);
-            case Moment.Latest ignored -> true;
+            case Moment.Latest _ -> true;
         };
     }
 
@@ -111,7 +111,7 @@ public record Coverage(Chain chain, List<BackupHeader> headers, List<Span> spans
             case Moment.AtRevision(long revision) ->
                 isWithin(revision, ends, BackupHeader::getRevision);
             case Moment.AtTime time -> isWithin(time.millis(), ends, BackupHeader::getTimeMillis);
-            case Moment.Latest ignored -> span.end().getNumber() == chain.lastNumber();
+            case Moment.Latest _ -> span.end().getNumber() == chain.lastNumber();
         };
     }
 

@@ -42,9 +42,9 @@ final class DateProgram {
             } finally {
                 date.destroyForcibly();
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return Optional.empty();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }

@@ -56,7 +56,7 @@ public record LocalZone(ZoneId id, String name, boolean isExact) {
         try {
             String target = name.startsWith("/") ? Path.of(name).toRealPath().toString() : name;
             return target.replaceFirst("^(.*/zoneinfo/)?(posix/)?", "");
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return name;
         }
     }

@@ -50,7 +50,7 @@ public record Moments(Clock clock, LocalZone localZone,
 
     /** Uses the zone of {@code clock}. */
     public Moments(Clock clock) {
-        this(clock, LocalZone.of(clock.getZone()), time -> Optional.empty());
+        this(clock, LocalZone.of(clock.getZone()), _ -> Optional.empty());
     }
 
     /** Uses the system's clock, and the same zone as {@code date}. */
@@ -89,7 +89,7 @@ public record Moments(Clock clock, LocalZone localZone,
             if (time.matches()) {
                 return time(typed, time);
             }
-        } catch (DateTimeException ignored) {
+        } catch (DateTimeException _) {
             throw refusal(typed, "is not a valid date and time");
         }
         // "10M" could mean months, so the case counts here.
@@ -169,7 +169,7 @@ public record Moments(Clock clock, LocalZone localZone,
                     days.matches()
                             ? 24 * (7 * count(days, 1) + count(days, 2)) + "h" + days.group(3)
                             : brief));
-        } catch (ConfigException ignored) {
+        } catch (ConfigException _) {
             return Optional.empty();
         }
     }
@@ -192,7 +192,7 @@ public record Moments(Clock clock, LocalZone localZone,
         return switch (moment) {
             case Moment.AtRevision(long revision) -> "revision " + revision;
             case Moment.AtTime time -> text(time.millis());
-            case Moment.Latest ignored -> "the latest moment";
+            case Moment.Latest _ -> "the latest moment";
         };
     }
 

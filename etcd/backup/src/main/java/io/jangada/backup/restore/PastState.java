@@ -103,12 +103,12 @@ public final class PastState implements AutoCloseable {
     /** Passes on each key that existed, in the order of their last changes. */
     public void forEachKey(Consumer<KeyValue> keys) throws IOException {
         history("reading the keys", survivors()::isLive)
-                .read((position, value) -> keys.accept(KeyValue.parseFrom(value)));
+                .read((_, value) -> keys.accept(KeyValue.parseFrom(value)));
     }
 
     /** Passes on each put up to the moment that the snapshot and the segments have, the oldest first. */
     public void forEachPut(Consumer<KeyValue> puts) throws IOException {
-        history("reading the earlier writes", index -> true).read((position, value) -> {
+        history("reading the earlier writes", _ -> true).read((position, value) -> {
             if (!SnapshotEdit.isDeletion(position)) {
                 puts.accept(KeyValue.parseFrom(value));
             }
@@ -130,7 +130,7 @@ public final class PastState implements AutoCloseable {
     }
 
     private Survivors survivors() throws IOException {
-        return Survivors.of(history("indexing the keys", index -> true),
+        return Survivors.of(history("indexing the keys", _ -> true),
                 snapshot.size() + segmentBytes, replay.compactRevision(), tempDir);
     }
 

@@ -95,7 +95,7 @@ final class Replay {
         isDone = switch (moment) {
             case Moment.AtRevision(long wanted) -> nextRevision > wanted;
             case Moment.AtTime time -> nextMillis > time.millis() && nextRevision >= revision;
-            case Moment.Latest ignored -> false;
+            case Moment.Latest _ -> false;
         };
         if (!isDone && nextRevision >= revision) {
             revision = nextRevision;

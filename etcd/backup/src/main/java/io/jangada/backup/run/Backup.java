@@ -277,7 +277,7 @@ public final class Backup {
     private boolean awaitStop(Deadline end) {
         try {
             return stop.await(end.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }
@@ -286,7 +286,7 @@ public final class Backup {
     private static void pause(Duration time) {
         try {
             Thread.sleep(time);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }

@@ -123,7 +123,7 @@ final class Observer implements AutoCloseable {
             newUsers = null;
             stamp = UserReader.stampOf(read);
             return Optional.of(read);
-        } catch (TimeoutException ignored) {
+        } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException failed) {
             newUsers = null;
@@ -131,7 +131,7 @@ final class Observer implements AutoCloseable {
             job.failed("read the users",
                     failed.getCause() instanceof Exception cause ? cause : failed);
             return Optional.empty();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }

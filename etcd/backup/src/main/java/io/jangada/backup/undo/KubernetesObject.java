@@ -28,7 +28,7 @@ record KubernetesObject(ByteString value) {
                 return hasField(value.substring(PROTOBUF.size()), DELETION_TIMESTAMP);
             }
             return value.startsWith(JSON) && isTerminating(value.toStringUtf8());
-        } catch (InvalidProtocolBufferException | JsonParseException ignored) {
+        } catch (InvalidProtocolBufferException | JsonParseException _) {
             return false;
         }
     }

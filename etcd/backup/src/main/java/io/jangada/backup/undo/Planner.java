@@ -53,7 +53,7 @@ final class Planner {
                     tally.add(Fate.CREATED_AND_DELETED, key);
                 }
             }
-        }, tally::addRefused).sendAll(newKeys, ignored -> {});
+        }, tally::addRefused).sendAll(newKeys, _ -> {});
     }
 
     private Fate fateOfDeleted(KeyValue then) {

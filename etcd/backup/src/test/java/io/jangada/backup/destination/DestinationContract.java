@@ -48,7 +48,7 @@ public abstract class DestinationContract {
         try (Destination destination = open()) {
             assertThat(destination.folders()).isEmpty();
             assertThat(destination.files("a", "")).isEmpty();
-            destination.create("a/10", out -> {});
+            destination.create("a/10", _ -> {});
             destination.create("a/20", out -> out.write(bytes(5, 1)));
             destination.create("ab/30", out -> out.write(1));
             destination.create("a/deeper/40", out -> out.write(1));
@@ -109,7 +109,7 @@ public abstract class DestinationContract {
                 together.arriveAndAwaitAdvance();
             });
             return true;
-        } catch (FileAlreadyExistsException ignored) {
+        } catch (FileAlreadyExistsException _) {
             return false;
         } finally {
             together.forceTermination();

@@ -49,7 +49,7 @@ class DirectoryDestinationTest extends DestinationContract {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void onlyTheOwnerMayReadFromTheFirstByteOn() throws IOException {
         open().create("a/1", out -> out.write(1));
-        open().create("a/2", out -> assertThat(all()).hasSize(4)
+        open().create("a/2", _ -> assertThat(all()).hasSize(4)
                 .allSatisfy(file -> assertThat(
                         PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                         .endsWith("------")));
@@ -62,7 +62,7 @@ class DirectoryDestinationTest extends DestinationContract {
 
         for (ThrowingCallable call : List.<ThrowingCallable>of(destination::folders,
                 () -> destination.files("a", ""),
-                () -> destination.read("a/1"), () -> destination.create("a/1", out -> {}),
+                () -> destination.read("a/1"), () -> destination.create("a/1", _ -> {}),
                 () -> destination.delete("a/1"),
                 () -> destination.deleteUnfinished("a"),
                 () -> DirectoryDestination.makeDirectory(root.resolve("below")))) {
@@ -82,12 +82,12 @@ class DirectoryDestinationTest extends DestinationContract {
         Path file = Files.createFile(root.resolve("file"));
 
         for (String folder : List.of("linked", "shared", "own")) {
-            destination.create(folder + "/1", out -> {});
+            destination.create(folder + "/1", _ -> {});
             destination.deleteUnfinished(folder);
             destination.delete(folder + "/1");
         }
 
-        assertThatThrownBy(() -> destination.create("file/1", out -> {}))
+        assertThatThrownBy(() -> destination.create("file/1", _ -> {}))
                 .hasMessage(file + " is not a directory");
         assertThat(destination.folders()).containsExactlyInAnyOrder("linked", "shared");
         assertThat(all()).containsExactlyInAnyOrder(root, link, shared, notes, file);

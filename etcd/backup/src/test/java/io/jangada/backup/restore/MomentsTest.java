@@ -78,7 +78,7 @@ class MomentsTest {
 
     private Moments withTz(String tz) {
         return new Moments(moments.clock(), LocalZone.of(tz, moments.clock().getZone()),
-                time -> Optional.empty());
+                _ -> Optional.empty());
     }
 
     /** As with Tokyo's zone file mounted over /etc/localtime. */
@@ -93,7 +93,7 @@ class MomentsTest {
             """)
     void localTimeIsRefusedIfDateMeansAnotherOffset(String typed, boolean isRefused) {
         Moments mounted = new Moments(moments.clock(), moments.localZone(),
-                time -> Optional.of(ZoneOffset.ofHours(9)));
+                _ -> Optional.of(ZoneOffset.ofHours(9)));
 
         if (isRefused) {
             assertThatThrownBy(() -> mounted.parse(typed)).isInstanceOf(CommandFailure.class)

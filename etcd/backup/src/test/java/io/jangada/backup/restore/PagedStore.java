@@ -21,7 +21,7 @@ final class PagedStore implements Destination {
 
     final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     /** Runs before each read and each listing. */
-    volatile Hook hook = name -> {};
+    volatile Hook hook = _ -> {};
     /** Each download breaks after this many bytes. */
     volatile int downloadBytesMax = Integer.MAX_VALUE;
 

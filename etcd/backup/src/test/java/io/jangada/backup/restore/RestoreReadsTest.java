@@ -53,7 +53,7 @@ class RestoreReadsTest {
     @Test
     void largeSegmentsAreReadFewAtATime() throws Exception {
         byte[] large = new byte[9 << 20];
-        backup.store.objects.replaceAll((name, bytes) -> large);
+        backup.store.objects.replaceAll((_, _) -> large);
         Chain chain = backup.files.chain(1, 0);
         RoundTrips trips = new RoundTrips();
         backup.store.hook = trips;

@@ -27,7 +27,7 @@ final class RoundTrips implements PagedStore.Hook {
         arrivals.release();
         try {
             response.await();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }

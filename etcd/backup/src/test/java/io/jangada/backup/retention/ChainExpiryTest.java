@@ -97,7 +97,7 @@ class ChainExpiryTest {
 
     @Test
     void cloneThatContinuesAChainObeysTheLiveWriterOfALaterOne() throws IOException {
-        var ignored = beginLiveProduction();
+        var _ = beginLiveProduction();
         BackupHeader oldest = first.snapshots.getFirst();
         first.keep(1);
         first.run(9);

@@ -152,6 +152,6 @@ final class ModelDestination {
                 chains.stream().filter(chain -> !chain.isUnreadable).map(ModelChain::facts)
                         .toList(),
                 chains.stream().filter(chain -> chain.isUnreadable)
-                        .collect(Collectors.toMap(ModelChain::number, chain -> "archived")));
+                        .collect(Collectors.toMap(ModelChain::number, _ -> "archived")));
     }
 }

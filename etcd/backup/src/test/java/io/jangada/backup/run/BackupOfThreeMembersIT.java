@@ -116,7 +116,7 @@ class BackupOfThreeMembersIT {
             List<StatusResponse> senders = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 long term = cluster.freshStatus().getRaftTerm();
-                var unusedPut = keys.put(
+                var _ = keys.put(
                         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("busy")).build());
                 StatusResponse sender = SnapshotSource.preferringFollower(cluster).status();
                 if (cluster.freshStatus().getRaftTerm() == term) { // During an election, any member may be chosen.

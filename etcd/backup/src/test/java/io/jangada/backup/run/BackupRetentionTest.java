@@ -102,7 +102,7 @@ class BackupRetentionTest {
         AtomicLong today = new AtomicLong(listingDay);
         Destination directory = new DirectoryDestination(folder);
         Destination slow = (Destination) Proxy.newProxyInstance(Destination.class.getClassLoader(),
-                new Class<?>[]{Destination.class}, (proxy, method, arguments) -> {
+                new Class<?>[]{Destination.class}, (_, method, arguments) -> {
                     today.set(12);
                     return method.invoke(directory, arguments);
                 });

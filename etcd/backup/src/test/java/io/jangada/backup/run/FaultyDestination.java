@@ -24,8 +24,8 @@ record FaultyDestination(Destination real, Fault fault, Lock changes) implements
     }
 
     interface Fault {
-        Fault NONE = call -> {};
-        Fault CUT_OFF = call -> {
+        Fault NONE = _ -> {};
+        Fault CUT_OFF = _ -> {
             throw new IOException("Connection timed out");
         };
         Fault FULL = call -> {

@@ -176,7 +176,7 @@ class HistoryProofIT extends BackupScenario {
     }
 
     private void putMany(String key, int count) {
-        IntStream.range(0, count).forEach(ignored -> source.put(key));
+        IntStream.range(0, count).forEach(_ -> source.put(key));
     }
 
     private Optional<Doubt> doubt(Side side) throws IOException {

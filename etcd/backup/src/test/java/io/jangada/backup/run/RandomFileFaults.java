@@ -15,7 +15,7 @@ record RandomFileFaults(BackupSite site, RestoreChecks checks, SplittableRandom 
         for (FileName file : chooseOne()) {
             try {
                 site.damage(file.toString());
-            } catch (NoSuchFileException ignored) {
+            } catch (NoSuchFileException _) {
                 // Retention was faster.
             }
         }

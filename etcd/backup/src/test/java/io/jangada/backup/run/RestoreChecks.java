@@ -103,10 +103,10 @@ final class RestoreChecks {
         assertDoesNotThrow(loss);
         firstKeptReport = reports.size();
         restore(new Moment.Latest(), present.getChain(), 0,
-                refusal -> isDamaged(present.getChain()));
+                _ -> isDamaged(present.getChain()));
         for (Report report : kept) {
             if (restore(new Moment.AtRevision(report.state.revision()), report.header.getChain(), 0,
-                    refusal -> true).isEmpty()) {
+                    _ -> true).isEmpty()) {
                 assertThat(!site.verify().isEmpty() || isExpired(report))
                         .as("verify notices the loss of revision %d", report.state.revision())
                         .isTrue();
@@ -120,7 +120,7 @@ final class RestoreChecks {
     void checkAll() throws IOException {
         for (Report report : reports) {
             restore(new Moment.AtRevision(report.state.revision()), report.header.getChain(), 0,
-                    refusal -> mayBeGone(report));
+                    _ -> mayBeGone(report));
         }
         if (!hasHarmedFiles()) {
             assertThat(site.verify()).as("the problems that verify finds")
@@ -247,7 +247,7 @@ final class RestoreChecks {
                 chains.isEmpty() || random.nextBoolean()
                         ? 0
                         : chains.get(random.nextInt(chains.size())).number(),
-                0, refusal -> true).filter(restored -> history.has(restored.state()));
+                0, _ -> true).filter(restored -> history.has(restored.state()));
     }
 
     private Optional<Restored> restore(Moment moment, long chain, int indexMin,

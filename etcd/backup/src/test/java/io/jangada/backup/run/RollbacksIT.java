@@ -292,7 +292,7 @@ class RollbacksIT extends BackupScenario {
             for (int run : List.of(2, 1, 2, 1)) {
                 source.restart();
                 route.showRun(run);
-                IntStream.range(0, run == 1 ? putCount : 1).forEach(i -> source.put("again"));
+                IntStream.range(0, run == 1 ? putCount : 1).forEach(_ -> source.put("again"));
 
                 assertThat(backUp(route).getChain()).isEqualTo(2);
             }
@@ -341,7 +341,7 @@ class RollbacksIT extends BackupScenario {
             putMany(5);
             assertThat(backUp.call().getChain()).isEqualTo(2);
             source.startOn(second);
-            IntStream.range(0, laterPuts).forEach(i -> source.put("later"));
+            IntStream.range(0, laterPuts).forEach(_ -> source.put("later"));
 
             assertThat(backUp.call().getDivergedChain()).isEqualTo(2);
         }

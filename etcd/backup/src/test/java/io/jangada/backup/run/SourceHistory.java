@@ -75,7 +75,7 @@ final class SourceHistory {
             case Moment.AtTime time -> assertThat(madeMillis.get(equal.getFirst()))
                     .as("the time of revision %d", state.revision())
                     .isLessThanOrEqualTo(time.millis());
-            case Moment.Latest ignored -> {
+            case Moment.Latest _ -> {
             }
         }
         // A revision from the history in a snapshot gets the leases and users of that snapshot.

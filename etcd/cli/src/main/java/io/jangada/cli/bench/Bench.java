@@ -69,7 +69,7 @@ public final class Bench {
             for (long number = 0; number < workload.keys().count() && !failure.isDone(); number++) {
                 acquire(permits, 1);
                 requests.put(connections.channel(number), workload.keys().key(number), random, 0,
-                        (ignored, status) -> {
+                        (_, status) -> {
                             if (!status.isOk()) {
                                 failure.complete(status);
                             }

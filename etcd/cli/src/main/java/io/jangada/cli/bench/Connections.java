@@ -25,7 +25,7 @@ final class Connections implements AutoCloseable {
             String endpoint = endpoints.get(i % endpoints.size());
             channels.add(loops.build(endpoint,
                     etcd.prepare(endpoint).directExecutor().disableRetry()));
-            ConnectivityState ignored = channels.getLast().getState(true);
+            ConnectivityState _ = channels.getLast().getState(true);
         }
     }
 

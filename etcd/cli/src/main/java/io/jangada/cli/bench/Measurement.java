@@ -56,7 +56,7 @@ final class Measurement {
             return;
         }
         if (!status.isOk()) {
-            errors.computeIfAbsent(status.getCode(), ignored -> new LongAdder()).increment();
+            errors.computeIfAbsent(status.getCode(), _ -> new LongAdder()).increment();
             return;
         }
         long micros = (endNanos - startNanos + 999) / 1000;

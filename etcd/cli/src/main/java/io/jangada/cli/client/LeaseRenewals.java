@@ -89,7 +89,7 @@ public final class LeaseRenewals {
                                 .contains(String.valueOf(lost.getStatus().getDescription()))) {
                     throw lost;
                 }
-            } catch (TimeoutException ignored) {
+            } catch (TimeoutException _) {
                 stream.cancel("late", null);
             }
             Optional<Channel> next = etcd.another(endNanos);

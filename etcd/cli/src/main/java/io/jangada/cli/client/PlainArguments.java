@@ -55,7 +55,7 @@ public final class PlainArguments {
     public long number(String name, long otherwise) {
         try {
             return value(name).map(Long::parseLong).orElse(otherwise);
-        } catch (NumberFormatException malformed) {
+        } catch (NumberFormatException _) {
             isUnusual = true;
             return otherwise;
         }
@@ -73,7 +73,7 @@ public final class PlainArguments {
         Optional<String> text = value(name);
         try {
             return text.isPresent() ? GoDuration.parse(name, text.get()) : otherwise;
-        } catch (ConfigException malformed) {
+        } catch (ConfigException _) {
             isUnusual = true;
             return otherwise;
         }

@@ -43,7 +43,7 @@ public final class QuickHealth {
             throws InterruptedException {
         var arguments = new PlainArguments(args, environment);
         var options = new ClientOptions(arguments);
-        boolean ignored = arguments.takeCommand("etcdctl");
+        boolean _ = arguments.takeCommand("etcdctl");
         List<URI> addresses = options.plainAddresses();
         if (!arguments.takeCommand("endpoint") || !arguments.takeCommand("health")
                 || !arguments.arePlain() || addresses.isEmpty()) {
@@ -57,7 +57,7 @@ public final class QuickHealth {
         try {
             options.printer(out).print(asking.get(millisMax, TimeUnit.MILLISECONDS));
             return 0;
-        } catch (ExecutionException | TimeoutException | CommandFailure undecided) {
+        } catch (ExecutionException | TimeoutException | CommandFailure _) {
             return UNDECIDED;
         }
     }
@@ -72,7 +72,7 @@ public final class QuickHealth {
             long startNanos = System.nanoTime();
             try (var connection = new SmallConnection(addresses.get(i),
                     options.tls().encrypts(endpoints.get(i)) ? tls : null, silenceMillisMax)) {
-                byte[] ignored = connection.call("/etcdserverpb.KV/Range", RANGE);
+                byte[] _ = connection.call("/etcdserverpb.KV/Range", RANGE);
                 byte[] alarms = connection.call("/etcdserverpb.Maintenance/Alarm", new byte[0]);
                 if (alarms.length < 2 || alarms[0] != FIRST_FIELD
                         || alarms[1] != alarms.length - 2) {

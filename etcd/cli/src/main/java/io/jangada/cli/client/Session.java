@@ -82,9 +82,9 @@ public final class Session implements AutoCloseable {
             while (renewals.renew().getTTL() > 0) {
                 renewals.awaitNext();
             }
-        } catch (StatusException | StatusRuntimeException | CommandFailure ignored) {
+        } catch (StatusException | StatusRuntimeException | CommandFailure _) {
             // The lease is lost; the code below reports that.
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             lost.complete(null);
@@ -109,7 +109,7 @@ public final class Session implements AutoCloseable {
             LeaseGrpc.newBlockingStub(renewals.channel())
                     .withDeadlineAfter(revokeMax.toMillis(), TimeUnit.MILLISECONDS)
                     .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             // The lease expires by itself.
         }
     }

@@ -39,7 +39,7 @@ final class CheckDatascaleCommand implements Callable<Integer> {
             case LARGE -> new PutLoad(500, 1_000_000, Double.MAX_VALUE);
             case EXTRA_LARGE -> new PutLoad(1_000, 3_000_000, Double.MAX_VALUE);
         };
-        return client.run((etcd, printer) -> {
+        return client.run((etcd, _) -> {
             CheckedLoad.requireNone(etcd, prefix);
             String endpoint = etcd.endpoints().getFirst();
             double before = memoryBytes(endpoint, "before");

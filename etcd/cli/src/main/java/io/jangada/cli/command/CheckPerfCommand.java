@@ -38,7 +38,7 @@ final class CheckPerfCommand implements Callable<Integer> {
             case LARGE -> load(500, 8_000);
             case EXTRA_LARGE -> load(1_000, 15_000);
         };
-        return client.run((etcd, printer) -> {
+        return client.run((etcd, _) -> {
             CheckedLoad.requireNone(etcd, prefix);
             PutLoad.Result result = puts.run(etcd,
                     number -> CheckedLoad.key(prefix, number, KEY_BYTES),

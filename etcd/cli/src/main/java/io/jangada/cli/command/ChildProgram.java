@@ -33,7 +33,7 @@ final class ChildProgram {
             return code == 0
                     ? Optional.empty()
                     : Optional.of(new Failure("exit status " + code, code));
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return Optional.of(new Failure("exec: " + GoText.quoted(words.getFirst())
                     + ": executable file not found in $PATH", 1));
         }

@@ -69,7 +69,7 @@ final class Comparisons {
                         .setLease(GoNumbers.signed(number, 16));
                 default -> throw malformed(line, " (unknown target " + target + ")");
             };
-        } catch (NumberFormatException ignored) {
+        } catch (NumberFormatException _) {
             throw CommandFailure.invalidInput("invalid txn compare request: " + line);
         }
     }

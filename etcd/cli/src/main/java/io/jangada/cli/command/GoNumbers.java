@@ -69,7 +69,7 @@ final class GoNumbers {
         }
         try {
             return new BigInteger(text, radix);
-        } catch (NumberFormatException ignored) {
+        } catch (NumberFormatException _) {
             throw badSyntax(function, text);
         }
     }

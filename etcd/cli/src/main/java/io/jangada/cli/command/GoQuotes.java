@@ -43,7 +43,7 @@ final class GoQuotes {
         }
         try {
             return Optional.of(unescaped(inner));
-        } catch (IllegalArgumentException | StringIndexOutOfBoundsException ignored) {
+        } catch (IllegalArgumentException | StringIndexOutOfBoundsException _) {
             return Optional.empty();
         }
     }

@@ -47,7 +47,7 @@ final class HealthCheck {
                     .alarm(AlarmRequest.getDefaultInstance()).getAlarmsList().stream()
                     .map(alarm -> alarm.getAlarm().name()).toList());
             return alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms + " ";
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             return "Unable to fetch the alarm list";
         }
     }

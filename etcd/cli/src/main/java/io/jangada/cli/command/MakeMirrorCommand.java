@@ -55,7 +55,7 @@ public final class MakeMirrorCommand implements Callable<Integer> {
                     .badArguments("--max-txn-ops is " + operationsMax + ", must be at least 1");
         }
         String there = withoutPrefix || !destinationPrefix.isEmpty() ? destinationPrefix : prefix;
-        return client.run((etcd, printer) -> {
+        return client.run((etcd, _) -> {
             try (EtcdClient other = destination.connect(etcd, arguments.getFirst())) {
                 new Mirror(etcd, other, KeyRange.of(List.of(prefix), Extent.PREFIX),
                         ByteText.encode(prefix), ByteText.encode(there), operationsMax)

@@ -58,7 +58,7 @@ public final class MoveLeaderCommand implements Callable<Integer> {
                 if (status.getLeader() == status.getHeader().getMemberId()) {
                     return new StatusAnswer.Of(endpoint, status);
                 }
-            } catch (StatusRuntimeException ignored) {
+            } catch (StatusRuntimeException _) {
                 // Skip this endpoint: a member that does not answer is not taken for the leader.
             }
         }

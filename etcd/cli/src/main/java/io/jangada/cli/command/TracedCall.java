@@ -28,7 +28,7 @@ final class TracedCall {
                 MetadataUtils.newAttachHeadersInterceptor(wanted),
                 MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
         try {
-            var ignored = call.apply(traced);
+            var _ = call.apply(traced);
         } catch (StatusRuntimeException refused) {
             show(refused.getTrailers(), printer);
             throw refused;

@@ -32,7 +32,7 @@ public final class TxnCommand implements Callable<Integer> {
         }
         return client.run((etcd, printer) -> {
             var reader = new TxnReader(new InputLines(System.in),
-                    interactive ? printer::say : ignored -> {});
+                    interactive ? printer::say : _ -> {});
             printer.print(new TxnAnswer(etcd.kv().txn(reader.read())));
         });
     }

@@ -64,7 +64,7 @@ final class TxnReader {
         try {
             new CommandLine(operation).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true)
                     .parseArgs(words.subList(1, words.size()).toArray(new String[0]));
-        } catch (ParameterException ignored) {
+        } catch (ParameterException _) {
             throw invalid(line);
         }
         return operation.operation();

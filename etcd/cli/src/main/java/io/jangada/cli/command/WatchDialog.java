@@ -84,7 +84,7 @@ final class WatchDialog {
         while (more) {
             try {
                 output.showNext();
-            } catch (CommandFailure ignored) {
+            } catch (CommandFailure _) {
                 // The failure is already printed. The other watchers continue, unless standard output is closed.
                 more = !System.out.checkError();
             } catch (StatusException refused) {
@@ -93,7 +93,7 @@ final class WatchDialog {
             } catch (StatusRuntimeException refused) {
                 report(refused.getStatus());
                 return;
-            } catch (InterruptedException ignored) {
+            } catch (InterruptedException _) {
                 return;
             }
         }

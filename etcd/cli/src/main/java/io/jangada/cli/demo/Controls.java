@@ -71,7 +71,7 @@ final class Controls {
         } catch (IOException failed) {
             exchange.refuse(HttpResponseStatus.INTERNAL_SERVER_ERROR,
                     String.valueOf(failed.getMessage()));
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

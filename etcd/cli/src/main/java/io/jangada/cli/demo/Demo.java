@@ -165,7 +165,7 @@ public final class Demo {
     private void stop() {
         try {
             members.stop();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

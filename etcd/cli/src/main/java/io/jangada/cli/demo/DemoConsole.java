@@ -51,7 +51,7 @@ final class DemoConsole {
         Channel port;
         try {
             port = sockets.listen(PREFERRED_PORT, this::accept);
-        } catch (IOException taken) {
+        } catch (IOException _) {
             port = sockets.listen(0, this::accept);
         }
         return "http://127.0.0.1:" + ((InetSocketAddress) port.localAddress()).getPort() + PAGE;
@@ -127,7 +127,7 @@ final class DemoConsole {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var ignored = context.close();
+            var _ = context.close();
         }
     }
 }

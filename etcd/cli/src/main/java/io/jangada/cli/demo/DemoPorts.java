@@ -84,7 +84,7 @@ public final class DemoPorts {
         int preferably(int port) throws IOException {
             try {
                 return hold(port);
-            } catch (BindException taken) {
+            } catch (BindException _) {
                 return any();
             }
         }

@@ -71,6 +71,6 @@ record Exchange(Channel channel, FullHttpRequest request) {
     }
 
     private void send(FullHttpResponse response) {
-        var ignored = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        var _ = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 }

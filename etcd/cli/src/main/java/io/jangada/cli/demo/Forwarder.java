@@ -128,7 +128,7 @@ final class Forwarder {
                     : sockets.connect(port, codec, this);
             Channel channel = connected.channel();
             toMember = channel;
-            exchange.channel().closeFuture().addListener(ignored -> end());
+            exchange.channel().closeFuture().addListener(_ -> end());
             exchange.channel().pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -139,7 +139,7 @@ final class Forwarder {
             connected.addListener(result -> {
                 if (result.isSuccess()) {
                     isSent = true;
-                    var ignored = channel.writeAndFlush(request());
+                    var _ = channel.writeAndFlush(request());
                 } else {
                     giveUp();
                 }
@@ -187,13 +187,13 @@ final class Forwarder {
                 isAnswering = true;
                 var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, head.status());
                 pass(head.headers(), Exchange.prepare(response.headers()));
-                var ignored = exchange.channel().writeAndFlush(response);
+                var _ = exchange.channel().writeAndFlush(response);
             }
             if (part instanceof HttpContent content) {
                 ChannelFuture written = exchange.channel().writeAndFlush(content.retain());
                 if (content instanceof LastHttpContent) {
                     end();
-                    var ignored = written.addListener(ChannelFutureListener.CLOSE);
+                    var _ = written.addListener(ChannelFutureListener.CLOSE);
                 }
             }
         }
@@ -215,7 +215,7 @@ final class Forwarder {
             end();
             boolean isHarmless = !isSent || exchange.request().method().equals(HttpMethod.GET);
             if (isAnswering) {
-                var ignored = exchange.channel().close(); // The page sees that the answer is incomplete.
+                var _ = exchange.channel().close(); // The page sees that the answer is incomplete.
             } else if (isHarmless && !isToShownMember()) {
                 forward(exchange);
             } else {
@@ -227,7 +227,7 @@ final class Forwarder {
         private void end() {
             open.remove(this);
             if (toMember != null) {
-                var ignored = toMember.close();
+                var _ = toMember.close();
             }
         }
     }

@@ -56,7 +56,7 @@ final class MemberProcess {
 
     /** Runs {@code task} on another thread when the process has ended. */
     void whenEnded(Runnable task) {
-        var ignored = process.onExit().thenRunAsync(task);
+        var _ = process.onExit().thenRunAsync(task);
     }
 
     void freeze() throws IOException, InterruptedException {

@@ -57,14 +57,14 @@ final class RelayedConnection {
 
     void start() {
         dialler.pipeline().addLast(new Introduction());
-        dialler.closeFuture().addListener(ignored -> endClosed());
+        dialler.closeFuture().addListener(_ -> endClosed());
     }
 
     void closeIfCutHasEnded() {
         if (hasLost && !way.isCut(from)) {
-            var ignored = dialler.close();
+            var _ = dialler.close();
             if (target != null) {
-                ignored = target.close();
+                var _ = target.close();
             }
         }
     }
@@ -112,10 +112,10 @@ final class RelayedConnection {
         private void connectTarget(ChannelHandlerContext context) {
             ChannelFuture connected = way.connect(new Copy(dialler.newSucceededFuture()));
             target = connected.channel();
-            connected.channel().closeFuture().addListener(ignored -> endClosed());
+            connected.channel().closeFuture().addListener(_ -> endClosed());
             connected.addListener(result -> {
                 if (!result.isSuccess()) {
-                    var ignored = dialler.close(); // The member is starting, or has just died.
+                    var _ = dialler.close(); // The member is starting, or has just died.
                 }
             });
             context.pipeline().addLast(new Copy(connected)).remove(this);
@@ -123,7 +123,7 @@ final class RelayedConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var ignored = context.close();
+            var _ = context.close();
         }
     }
 
@@ -141,8 +141,8 @@ final class RelayedConnection {
             if (loses()) {
                 ReferenceCountUtil.release(bytes);
             } else {
-                other.addListener(connected -> {
-                    var ignored = other.channel().writeAndFlush(bytes);
+                other.addListener(_ -> {
+                    var _ = other.channel().writeAndFlush(bytes);
                 });
             }
         }
@@ -156,14 +156,14 @@ final class RelayedConnection {
         public void channelInactive(ChannelHandlerContext context) {
             other.channel().config().setAutoRead(true);
             if (!loses()) {
-                other.addListener(ignored -> other.channel().writeAndFlush(Unpooled.EMPTY_BUFFER)
+                other.addListener(_ -> other.channel().writeAndFlush(Unpooled.EMPTY_BUFFER)
                         .addListener(ChannelFutureListener.CLOSE));
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var ignored = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -29,7 +29,7 @@ final class StartProgress {
         boolean hasLogged = seenLines.addAll(
                 logLines.stream().map(line -> member + NUMBER.matcher(line).replaceAll(""))
                         .toList());
-        Duration used = cpuTime.minus(cpuTimes.computeIfAbsent(member, ignored -> cpuTime));
+        Duration used = cpuTime.minus(cpuTimes.computeIfAbsent(member, _ -> cpuTime));
         if (hasLogged || used.compareTo(WORK) >= 0) {
             lastProgress = now;
             cpuTimes.clear();

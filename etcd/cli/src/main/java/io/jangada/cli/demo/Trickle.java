@@ -35,7 +35,7 @@ final class Trickle {
     /** A trickle that is switched off. Its thread runs until the process ends. */
     static Trickle start(Members members, List<String> endpoints) {
         var trickle = new Trickle(members, new EtcdClient(endpoints, PUT_MILLIS_MAX));
-        var ignored = Executors
+        var _ = Executors
                 .newSingleThreadScheduledExecutor(new DefaultThreadFactory("demo-trickle", true))
                 .scheduleWithFixedDelay(trickle::drip, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         return trickle;
@@ -65,7 +65,7 @@ final class Trickle {
                 .setValue(ByteString.copyFromUtf8("put " + putCount)).build();
         try {
             return client.kv(member.setup().clientEndpoint()).put(request).hasHeader();
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             client.connectAgain();
             return false;
         }

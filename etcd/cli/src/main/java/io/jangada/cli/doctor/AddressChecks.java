@@ -48,11 +48,11 @@ final class AddressChecks {
 
     private List<Finding> joining() {
         try {
-            var unusedExpiry = preflight.peerCertificate();
+            var _ = preflight.peerCertificate();
             new StartRehearsal(preflight.config()).checkJoining();
             return List.of(
                     Finding.ok("cluster", "no peer or discovery registry rejected this member"));
-        } catch (IOException | CertificateException unusable) {
+        } catch (IOException | CertificateException _) {
             return List.of(); // The check of the certificates reports it, and nobody would answer.
         } catch (StartException refused) {
             return List.of(StartChecks.refusal("cluster", refused));
@@ -96,7 +96,7 @@ final class AddressChecks {
     private static Optional<InetAddress> lookUp(ServerUrl url) {
         try {
             return Optional.of(InetAddress.getByName(url.host()));
-        } catch (UnknownHostException unknown) {
+        } catch (UnknownHostException _) {
             return Optional.empty();
         }
     }

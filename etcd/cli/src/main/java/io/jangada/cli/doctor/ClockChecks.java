@@ -28,7 +28,7 @@ final class ClockChecks {
     static String source() {
         try {
             return Files.readString(SOURCE).strip();
-        } catch (IOException unknown) {
+        } catch (IOException _) {
             return "";
         }
     }
@@ -59,7 +59,7 @@ final class ClockChecks {
     private static Instant written(Path walDir) {
         try {
             return Files.getLastModifiedTime(walDir).toInstant();
-        } catch (IOException noLog) {
+        } catch (IOException _) {
             return Instant.MIN;
         }
     }

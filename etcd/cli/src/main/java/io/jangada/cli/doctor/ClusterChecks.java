@@ -253,7 +253,7 @@ public record ClusterChecks(Survey survey) {
     /** The members' own rules, for the facts of those that do not judge themselves. */
     private List<Finding> byStatus() {
         Map<Long, String> names = survey.members().stream()
-                .collect(Collectors.toMap(Member::getID, Member::getName, (first, next) -> first));
+                .collect(Collectors.toMap(Member::getID, Member::getName, (first, _) -> first));
         boolean leaderJudges = survey.seen().stream()
                 .anyMatch(one -> one.status().getLeader() == one.id() && one.report().isPresent());
         List<io.jangada.server.internal.health.Finding> found = new ArrayList<>();

@@ -41,10 +41,10 @@ public final class StartChecks {
     public static Findings run(FlagValues flags, InstantSource clock) {
         try {
             StartChecks checks = new StartChecks(ServerFlags.config(flags), clock);
-            var unusedOptions = ServerOptions.of(flags);
-            var unusedTracing = TracingConfig.of(flags);
+            var _ = ServerOptions.of(flags);
+            var _ = TracingConfig.of(flags);
             if (checks.config.auth().token() instanceof AuthConfig.Jwt jwt) {
-                var unusedTokens = JwtTokens.open(jwt, clock);
+                var _ = JwtTokens.open(jwt, clock);
             }
             checks.flags(flags);
             return checks.machine(flags.bool("force-new-cluster"));

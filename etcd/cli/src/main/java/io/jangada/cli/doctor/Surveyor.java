@@ -86,7 +86,7 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
     }
 
     private EtcdClient client(String endpoint) {
-        return clients.computeIfAbsent(endpoint, ignored -> etcd.of(List.of(endpoint)));
+        return clients.computeIfAbsent(endpoint, _ -> etcd.of(List.of(endpoint)));
     }
 
     private void ask(String endpoint) {
@@ -143,7 +143,7 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
             try {
                 return client(endpoint).cluster().memberList(MemberListRequest.getDefaultInstance())
                         .getMembersList();
-            } catch (StatusRuntimeException ignored) {
+            } catch (StatusRuntimeException _) {
                 // The next member may tell. If none does, the report says so.
             }
         }
@@ -168,7 +168,7 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
         try {
             return Optional.of(status(client(member.endpoint()), member.endpoint()))
                     .filter(now -> now.id() == member.id());
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             return Optional.empty();
         }
     }
@@ -190,7 +190,7 @@ final class Surveyor implements LeaderComparison.Calls, AutoCloseable {
             return client(member.endpoint()).cluster()
                     .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
                     .getHeader().getMemberId() == member.id();
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             return false;
         }
     }

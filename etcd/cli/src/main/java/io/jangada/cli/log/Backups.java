@@ -84,7 +84,7 @@ final class Backups {
     private static void createLike(Path model, Path made) throws IOException {
         try {
             Files.createFile(made);
-        } catch (FileAlreadyExistsException ignored) {
+        } catch (FileAlreadyExistsException _) {
             // A process that was killed left the file; it is overwritten.
         }
         PosixFileAttributeView view = Files.getFileAttributeView(made,
@@ -136,7 +136,7 @@ final class Backups {
         try {
             return Optional.of(LocalDateTime.parse(
                     bare.substring(prefix.length(), bare.length() - extension.length()), TIME));
-        } catch (DateTimeParseException ignored) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

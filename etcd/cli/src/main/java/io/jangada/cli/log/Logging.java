@@ -103,7 +103,7 @@ public final class Logging {
     }
 
     static void await(CompletableFuture<?> work, Duration max) {
-        boolean ignored = work.thenApply(done -> true)
+        boolean _ = work.thenApply(_ -> true)
                 .completeOnTimeout(false, max.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 

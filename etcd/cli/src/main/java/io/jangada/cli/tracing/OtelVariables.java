@@ -70,7 +70,7 @@ record OtelVariables(Map<String, String> environment, Consumer<String> warnings)
     }
 
     Map<String, String> attributes(String name) {
-        return pairs(name, "key=value", (key, value) -> true);
+        return pairs(name, "key=value", (_, _) -> true);
     }
 
     Map<String, String> headers(String name) {
@@ -103,7 +103,7 @@ record OtelVariables(Map<String, String> environment, Consumer<String> warnings)
         try {
             // A plus sign, as in a key in Base64, is no space here.
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

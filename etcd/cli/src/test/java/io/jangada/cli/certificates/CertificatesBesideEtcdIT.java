@@ -98,7 +98,7 @@ class CertificatesBesideEtcdIT {
             case 0 -> others.add(root);
             case 1 -> others.add(any(roots));
             case 2 -> others.add(Generated.of("CN=intermediate1", List.of(Trait.CA), root));
-            case 3 -> others.removeIf(one -> random.nextBoolean());
+            case 3 -> others.removeIf(_ -> random.nextBoolean());
             default -> {
             }
         }

@@ -48,7 +48,7 @@ record TlsVisit(List<Generated> chain, String serverName) implements X509KeyMana
             return socket.getInputStream().read() == 'H';
         } catch (SocketTimeoutException hung) {
             throw hung;
-        } catch (IOException refused) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -93,7 +93,7 @@ class LockSessionTest {
                         "127.0.0.1:" + silent.getLocalPort()), PATIENCE_MILLIS)) {
             silent.setSoTimeout(60_000);
             Socket asked;
-            try (Session session = Session.open(etcd, TTL_SECONDS, ignored -> {},
+            try (Session session = Session.open(etcd, TTL_SECONDS, _ -> {},
                     Duration.ofSeconds(60))) {
                 assertThat(session.lease()).isEqualTo(7);
                 asked = silent.accept();

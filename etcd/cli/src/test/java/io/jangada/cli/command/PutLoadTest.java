@@ -75,7 +75,7 @@ class PutLoadTest {
         try (EtcdClient etcd = new EtcdClient(List.of("127.0.0.1:" + member.getPort(),
                 "http://127.0.0.1:" + member.getPort()), 60_000)) {
             PutLoad.Result result = new PutLoad(2, 5, Double.MAX_VALUE).run(etcd,
-                    number -> ByteString.EMPTY, ByteString.EMPTY);
+                    _ -> ByteString.EMPTY, ByteString.EMPTY);
             assertThat(result.errors()).containsExactly(Map.entry("context deadline exceeded", 5L));
         } finally {
             member.shutdownNow();

@@ -99,8 +99,8 @@ class RefusedUserTest {
         String refuses = start();
         String serves = start(new OneToken());
         List<String> asked = new ArrayList<>();
-        run(refuses + "," + serves, (etcd, printer) -> assertThat(new EndpointChoice().each(etcd,
-                "Failed at %s", (member, endpoint) -> asked.add(endpoint))).isPresent());
+        run(refuses + "," + serves, (etcd, _) -> assertThat(new EndpointChoice().each(etcd,
+                "Failed at %s", (_, endpoint) -> asked.add(endpoint))).isPresent());
         assertThat(asked).containsExactly(serves);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class StartProgressTest {
     @Test
     void waitsForMembersThatWorkInSilence() {
-        assertThat(stallSecond(10, second -> "starting")).isEmpty();
+        assertThat(stallSecond(10, _ -> "starting")).isEmpty();
     }
 
     @Test

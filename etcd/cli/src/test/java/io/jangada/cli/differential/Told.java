@@ -61,7 +61,7 @@ final class Told implements StreamObserver<WatchResponse> {
         if (response.getEventsCount() == 0) {
             answers.add(Normal.of(response.getCreated() ? withoutRevision(response) : response));
         } else {
-            events.computeIfAbsent(response.getWatchId(), ignored -> new ArrayList<>())
+            events.computeIfAbsent(response.getWatchId(), _ -> new ArrayList<>())
                     .addAll(response.getEventsList());
         }
     }

@@ -183,7 +183,7 @@ class LoggingTest {
         Logging.configure("error", "console");
         var logger = LoggerFactory.getLogger("io.netty.buffer");
         var configuring = CompletableFuture.runAsync(() -> IntStream.range(0, 2_000)
-                .forEach(i -> Logging.configure("error", "console")));
+                .forEach(_ -> Logging.configure("error", "console")));
         boolean hasFallen = false;
         while (!configuring.isDone()) {
             hasFallen |= logger.isDebugEnabled();

@@ -53,7 +53,7 @@ final class Activity {
             var line = new String(buffer, 0, in.readNBytes(buffer, 0, buffer.length),
                     StandardCharsets.ISO_8859_1);
             return (line.contains(") R ") || line.contains(") D ")) && !line.contains("Compiler");
-        } catch (IOException exited) {
+        } catch (IOException _) {
             return false;
         }
     }

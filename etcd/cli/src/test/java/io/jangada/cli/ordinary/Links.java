@@ -48,7 +48,7 @@ final class Links implements AutoCloseable {
                     .connect("127.0.0.1", URI.create(url).getPort());
             near.config().setAutoRead(false);
             near.pipeline().addLast(new Forwarder(far.channel(), () -> 1));
-            var ignored = far.addListener(connected -> near.config().setAutoRead(true));
+            var _ = far.addListener(_ -> near.config().setAutoRead(true));
         });
     }
 

@@ -57,7 +57,7 @@ final class Workloads {
 
     static void onePut(Trial trial) throws IOException, InterruptedException {
         Channel channel = trial.connect(trial.leader());
-        trial.measure(1, ignored -> kv(channel).put(put("/one", 1).build()));
+        trial.measure(1, _ -> kv(channel).put(put("/one", 1).build()));
     }
 
     /** A Kubernetes API server updates objects by compare-and-swap, lists pages and watches, all on one connection. */
@@ -67,9 +67,9 @@ final class Workloads {
         int objectBytes = trial.draw(500, 4000);
         int listerCount = trial.draw(4, 8);
         var cache = new Watcher(channel, "/nodes/");
-        trial.measureWarm(1, ignored -> {
+        trial.measureWarm(1, _ -> {
             var lists = trial.start(listerCount,
-                    lister -> kv(channel).range(prefix(PODS).setLimit(250).build()));
+                    _ -> kv(channel).range(prefix(PODS).setLimit(250).build()));
             trial.start(updaterCount, node -> update(channel, put("/nodes/" + node, objectBytes)))
                     .join();
             cache.awaitEvents(updaterCount);
@@ -91,7 +91,7 @@ final class Workloads {
     /** Services with a connection each register under a lease, read their configuration, and leave. */
     static void behindOneProxy(Trial trial) throws IOException, InterruptedException {
         Member member = trial.leaderOrFollower();
-        List<Channel> services = times(trial.draw(60, 100), ignored -> trial.connect(member));
+        List<Channel> services = times(trial.draw(60, 100), _ -> trial.connect(member));
         trial.measure(services.size(), service -> {
             Channel channel = services.get(service);
             long lease = grant(channel, 3600);
@@ -116,7 +116,7 @@ final class Workloads {
     /** Clients with a connection each write a value of up to 1 MiB, and read it. */
     static void largeValues(Trial trial) throws IOException, InterruptedException {
         Member member = trial.leaderOrFollower();
-        List<Channel> clients = times(trial.draw(10, 16), ignored -> trial.connect(member));
+        List<Channel> clients = times(trial.draw(10, 16), _ -> trial.connect(member));
         List<Integer> valueBytes = times(clients.size(),
                 client -> client == 0 ? 1 << 20 : trial.draw(40_000, 1 << 20));
         trial.measureWarm(clients.size(), client -> {
@@ -132,7 +132,7 @@ final class Workloads {
     /** Clients with a connection each write a value that fits into HTTP/2's first window, so that flow control delays neither server. */
     static void mediumValues(Trial trial) throws IOException, InterruptedException {
         Member member = trial.leaderOrFollower();
-        List<Channel> clients = times(trial.draw(60, 100), ignored -> trial.connect(member));
+        List<Channel> clients = times(trial.draw(60, 100), _ -> trial.connect(member));
         int valueBytes = trial.draw(40_000, 60_000);
         trial.measure(clients.size(), client -> kv(clients.get(client))
                 .put(put("/medium/" + client, valueBytes).build()));
@@ -143,9 +143,9 @@ final class Workloads {
         Channel channel = trial.connect(trial.leaderOrFollower());
         Channel writer = trial.connect(trial.leader());
         List<Watcher> watchers = times(trial.draw(16, 24),
-                ignored -> new Watcher(channel, "/jobs/"));
+                _ -> new Watcher(channel, "/jobs/"));
         int jobCount = trial.draw(4, 6);
-        trial.measure(1, ignored -> {
+        trial.measure(1, _ -> {
             var jobs = trial.start(jobCount,
                     job -> kv(writer).put(put("/jobs/" + job, 50_000).build()));
             trial.start(watchers.size(), watcher -> {
@@ -163,7 +163,7 @@ final class Workloads {
         Channel channel = trial.connect(List.of(trial.leaderOrFollower()), 1 << 20);
         int taskCount = 1200;
         putAll(channel, taskCount, task -> put("/tasks/" + task, 8000));
-        trial.measure(trial.draw(16, 20), ignored -> {
+        trial.measure(trial.draw(16, 20), _ -> {
             int keyCount = 0;
             for (var parts = kv(channel).rangeStream(prefix("/tasks/").build()); parts.hasNext();) {
                 for (int left = parts.next().getRangeResponse().getKvsCount(); left > 0; left--) {
@@ -180,7 +180,7 @@ final class Workloads {
     static void slowReaders(Trial trial) throws IOException, InterruptedException {
         Member member = trial.leaderOrFollower();
         List<Channel> listers = times(trial.draw(28, 32),
-                ignored -> trial.connect(List.of(member), SMALL_WINDOW_BYTES));
+                _ -> trial.connect(List.of(member), SMALL_WINDOW_BYTES));
         Channel neighbour = trial.connect(member);
         var watcher = new Watcher(neighbour, "/watched");
         var begun = new CompletableFuture<Boolean>();
@@ -189,7 +189,7 @@ final class Workloads {
             assertThat(kv(listers.get(lister)).range(prefix(PODS).build()).getKvsCount())
                     .isEqualTo(POD_COUNT);
         });
-        trial.measure(1, ignored -> {
+        trial.measure(1, _ -> {
             begun.complete(true);
             for (int round = 0; round < 2; round++) {
                 kv(neighbour).put(put("/watched", CONFIG_BYTES).build());
@@ -204,11 +204,11 @@ final class Workloads {
     static void fanOut(Trial trial) throws IOException, InterruptedException {
         Member member = trial.leaderOrFollower();
         List<Channel> hosts = times(30,
-                ignored -> trial.connect(List.of(member), SMALL_WINDOW_BYTES));
+                _ -> trial.connect(List.of(member), SMALL_WINDOW_BYTES));
         List<Watcher> agents = times(trial.draw(250, 350),
                 agent -> new Watcher(hosts.get(agent % hosts.size()), "/policy"));
         Channel job = trial.connect(member);
-        IntConsumer round = ignored -> {
+        IntConsumer round = _ -> {
             var events = trial.start(agents.size(), agent -> agents.get(agent).awaitEvents(1));
             kv(job).put(put("/policy", 100_000).build());
             long revision = kv(job).put(put("/done", 1).build()).getHeader().getRevision();

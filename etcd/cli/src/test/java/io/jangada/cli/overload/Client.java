@@ -59,7 +59,7 @@ final class Client implements AutoCloseable {
     }
 
     private NettyChannelBuilder builder() {
-        return NettyChannelBuilder.forTarget(endpoint).proxyDetector(ignored -> null)
+        return NettyChannelBuilder.forTarget(endpoint).proxyDetector(_ -> null)
                 .sslContext(tls).eventLoopGroup(loop).directExecutor()
                 .disableRetry().maxInboundMessageSize(Integer.MAX_VALUE);
     }
@@ -92,6 +92,6 @@ final class Client implements AutoCloseable {
     @Override
     public void close() {
         closers.forEach(Runnable::run);
-        var ignored = loop.shutdownGracefully();
+        var _ = loop.shutdownGracefully();
     }
 }

@@ -51,7 +51,7 @@ class GrowthTest {
     @Test
     void tooFewSamplesProveNothing() {
         assertThat(Growth.failures(List.of(), HOUR)).containsExactly("the soak has no samples");
-        assertThat(Growth.failures(samples("m1", Resource.THREADS, minute -> 30).limit(47).toList(),
+        assertThat(Growth.failures(samples("m1", Resource.THREADS, _ -> 30).limit(47).toList(),
                 HOUR))
                 .singleElement().asString().contains("too short", "last quarter 2");
     }
@@ -59,7 +59,7 @@ class GrowthTest {
     /* A second member stays level, and must not hide the first one's growth. */
     private static List<String> failures(Resource resource, LongUnaryOperator amountByMinute) {
         return Growth.failures(Stream.concat(samples("m1", resource, amountByMinute),
-                samples("m2", resource, minute -> 9 * USUAL)).toList(), HOUR);
+                samples("m2", resource, _ -> 9 * USUAL)).toList(), HOUR);
     }
 
     private static Stream<Growth.Sample> samples(String member, Resource resource,

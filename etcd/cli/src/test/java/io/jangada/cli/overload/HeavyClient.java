@@ -69,7 +69,7 @@ final class HeavyClient {
 
     private long lists() throws Exception {
         List<ManagedChannel> channels = connections();
-        return atOnce(upTo(40), i -> list(anyOf(channels), objectCount()));
+        return atOnce(upTo(40), _ -> list(anyOf(channels), objectCount()));
     }
 
     private static Callable<Integer> list(Channel channel, int objectCount) {
@@ -84,7 +84,7 @@ final class HeavyClient {
     private long jsonLists() throws Exception {
         HttpClient http = client
                 .http(anyOf(List.of(HttpClient.Version.HTTP_1_1, HttpClient.Version.HTTP_2)));
-        return atOnce(upTo(16), i -> jsonList(http, objectCount()));
+        return atOnce(upTo(16), _ -> jsonList(http, objectCount()));
     }
 
     private Callable<Integer> jsonList(HttpClient http, int objectCount) {
@@ -146,7 +146,7 @@ final class HeavyClient {
         Channel slow = client.connectSlowly(random.nextInt(2 << 20, 4 << 20));
         Future<?> events = key.watch(slow, 8, VERSION_COUNT);
         key.write(writer, VERSION_COUNT, 32_000);
-        long listCount = atOnce(Math.min(upTo(4), 4), i -> list(slow, objectCount()));
+        long listCount = atOnce(Math.min(upTo(4), 4), _ -> list(slow, objectCount()));
         events.get();
         return listCount + 1;
     }
@@ -158,7 +158,7 @@ final class HeavyClient {
         key.write(writer, VERSION_COUNT, 2000);
         long count = 0;
         for (int wave = 0; wave < WAVE_COUNT; wave++) {
-            count += atOnce(upTo(60), i -> () -> {
+            count += atOnce(upTo(60), _ -> () -> {
                 ManagedChannel channel = client.connect();
                 key.watch(channel, 1, VERSION_COUNT).get();
                 channel.shutdownNow();

@@ -93,7 +93,7 @@ final class LimitedMember implements AutoCloseable {
             return Files.readAllLines(Path.of("/proc/" + pid(), "status")).stream()
                     .filter(line -> line.startsWith(name + ":"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
-        } catch (IOException exited) {
+        } catch (IOException _) {
             return 0;
         }
     }

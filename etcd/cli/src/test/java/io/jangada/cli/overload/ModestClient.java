@@ -71,7 +71,7 @@ final class ModestClient {
 
     /** The arguments are the three files of an {@link Identity}, the endpoints of the leader and a follower, and the lock's TTL in seconds. */
     public static void main(String[] arguments) throws IOException {
-        Thread.setDefaultUncaughtExceptionHandler((ignored, failure) -> {
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
             report("process", failure);
             System.exit(1);
         });

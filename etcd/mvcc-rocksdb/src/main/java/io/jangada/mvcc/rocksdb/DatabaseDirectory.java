@@ -123,7 +123,7 @@ final class DatabaseDirectory {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             return List.of();
         } catch (UncheckedIOException failed) {
             throw failed.getCause();

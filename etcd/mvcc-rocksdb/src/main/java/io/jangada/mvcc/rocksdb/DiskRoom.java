@@ -219,7 +219,7 @@ final class DiskRoom {
     private boolean isClosedWithin(long millis) {
         try {
             return closing.await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return true;
         }

@@ -45,7 +45,7 @@ final class DiskSpace implements DiskRoom.Space {
                 written.force(true); // Some file systems only allocate space now.
             }
             return true;
-        } catch (IOException full) {
+        } catch (IOException _) {
             return false;
         } finally {
             delete(probe);

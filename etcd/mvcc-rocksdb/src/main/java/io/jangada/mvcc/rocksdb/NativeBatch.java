@@ -38,7 +38,7 @@ final class NativeBatch implements AutoCloseable {
             for (Batch.Row row : batch.log(table)) {
                 switch (row.change()) {
                     case Change.Put put -> put(family, row.key(), put.value());
-                    case Change.Delete ignored -> rows.delete(family, row.key().toByteArray());
+                    case Change.Delete _ -> rows.delete(family, row.key().toByteArray());
                 }
             }
         }

@@ -95,7 +95,7 @@ final class NativeLibrary {
             } finally {
                 Files.delete(probe);
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -190,7 +190,7 @@ final class NativeLibrary {
                 : new FileAttribute<?>[0];
         try {
             Files.createDirectory(folder, attributes);
-        } catch (FileAlreadyExistsException ignored) {
+        } catch (FileAlreadyExistsException _) {
             // Another process has created the folder; the next check tells whose it is.
         }
     }
@@ -225,7 +225,7 @@ final class NativeLibrary {
         Path probe;
         try {
             probe = Files.createTempFile(folder, "owner", ".new");
-        } catch (IOException full) {
+        } catch (IOException _) {
             // The disk may have no room for a file. On Linux, the owner of /proc/self is the same
             // user.
             return Files.getOwner(PROCESS);

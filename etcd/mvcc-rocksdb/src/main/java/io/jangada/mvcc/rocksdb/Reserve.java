@@ -50,7 +50,7 @@ final class Reserve {
                 if (!Files.exists(file) || Files.size(file) != FILE_BYTES) {
                     DiskSpace.write(file, FILE_BYTES);
                 }
-            } catch (IOException full) {
+            } catch (IOException _) {
                 DiskSpace.delete(file);
                 return;
             }

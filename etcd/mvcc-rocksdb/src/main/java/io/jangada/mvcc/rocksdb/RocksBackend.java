@@ -128,7 +128,7 @@ public final class RocksBackend implements Backend {
      *     an unknown version
      */
     public static RocksBackend open(Path directory, RocksLimits limits) {
-        return open(directory, limits, ignored -> {});
+        return open(directory, limits, _ -> {});
     }
 
     /**
@@ -140,7 +140,7 @@ public final class RocksBackend implements Backend {
      */
     public static RocksBackend open(Path directory, RocksLimits limits,
             Consumer<CorruptBackendException> corrupt) {
-        return open(directory, limits, corrupt, ignored -> {});
+        return open(directory, limits, corrupt, _ -> {});
     }
 
     /**
@@ -212,7 +212,7 @@ public final class RocksBackend implements Backend {
                 DBOptions options = options(limits)) {
             List<ColumnFamilyDescriptor> descriptors = descriptors(cache, filter, limits);
             try {
-                return new DatabaseDirectory(directory, ignored -> {}).meta(options, descriptors);
+                return new DatabaseDirectory(directory, _ -> {}).meta(options, descriptors);
             } finally {
                 descriptors.forEach(descriptor -> descriptor.getOptions().close());
             }
@@ -245,7 +245,7 @@ public final class RocksBackend implements Backend {
         try {
             long bytesPerSecond = database.getLongProperty("rocksdb.actual-delayed-write-rate");
             return bytesPerSecond == 0 ? STOPPED_MILLIS : 1 + 2_000 * bytes / bytesPerSecond;
-        } catch (RocksDBException unknown) {
+        } catch (RocksDBException _) {
             return STOPPED_MILLIS;
         }
     }
@@ -400,7 +400,7 @@ public final class RocksBackend implements Backend {
                 .setAllowWriteStall(true)) {
             checkGoesOn();
             database.flush(begin, families);
-        } catch (RocksDBException later) { // The next write reports the failure.
+        } catch (RocksDBException _) { // The next write reports the failure.
         } finally {
             release();
         }

@@ -53,7 +53,7 @@ final class LoopDisk implements AutoCloseable {
             return new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join()
                     .exitValue() == 0;
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false; // No such program.
         }
     }
@@ -77,7 +77,7 @@ final class LoopDisk implements AutoCloseable {
             while (true) {
                 out.write(piece);
             }
-        } catch (IOException full) {
+        } catch (IOException _) {
             assertThat(directory.toFile().getUsableSpace()).isZero();
         }
     }

@@ -129,7 +129,7 @@ final class RocksFullDiskTest {
     }
 
     private RocksBackend open() {
-        return RocksBackend.open(folder.resolve("db"), SMALL, ignored -> {}, heard::add);
+        return RocksBackend.open(folder.resolve("db"), SMALL, _ -> {}, heard::add);
     }
 
     private static ByteString key(int number) {

@@ -61,7 +61,7 @@ final class RocksLimitsTest {
         Batch batch = new Batch();
         batch.put(Table.CURRENT, key(0), ByteString.copyFrom(new byte[1 << 20]));
         try (RocksBackend backend = RocksBackend.open(folder.resolve("db"),
-                new RocksLimits(1 << 20, 1 << 20, 16, 1, 1 << 20), ignored -> {}, listener)) {
+                new RocksLimits(1 << 20, 1 << 20, 16, 1, 1 << 20), _ -> {}, listener)) {
             for (int i = 0; i < 10_000 && heard.isEmpty(); i++) {
                 backend.write(batch);
             }

@@ -44,7 +44,7 @@ final class RocksMemoryReadsTest {
         assertThat(store.get(KEY)).isPresent();
         try {
             return isInMemory(store);
-        } catch (NotInMemoryException ignored) {
+        } catch (NotInMemoryException _) {
             return false;
         }
     }

@@ -69,7 +69,7 @@ public final class MemoryBackend implements Backend {
         for (Batch.Row row : batch.log(table)) {
             result = switch (row.change()) {
                 case Change.Put put -> result.with(row.key(), put.value());
-                case Change.Delete ignored -> result.without(row.key());
+                case Change.Delete _ -> result.without(row.key());
             };
         }
         return result;

@@ -28,7 +28,7 @@ public final class Overlay implements BackendReader {
         return switch (batch.change(table, key)) {
             case null -> below.get(table, key);
             case Change.Put put -> Optional.of(put.value());
-            case Change.Delete ignored -> Optional.empty();
+            case Change.Delete _ -> Optional.empty();
         };
     }
 

@@ -102,9 +102,9 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
 
     private static String reason(Path file, IOException unreadable) {
         return switch (unreadable) {
-            case NoSuchFileException ignored -> "no such file";
-            case AccessDeniedException ignored -> Denial.reason(file, List.of());
-            case CharacterCodingException ignored -> "it is neither UTF-8 nor UTF-16";
+            case NoSuchFileException _ -> "no such file";
+            case AccessDeniedException _ -> Denial.reason(file, List.of());
+            case CharacterCodingException _ -> "it is neither UTF-8 nor UTF-16";
             default -> String.valueOf(unreadable.getMessage());
         };
     }

@@ -29,7 +29,7 @@ final class DefaultHost {
                     ? Optional.empty()
                     : found.inetAddresses().filter(Inet4Address.class::isInstance).findFirst()
                             .map(address -> address.getHostAddress());
-        } catch (IOException untold) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -66,23 +66,23 @@ public record Flag(String name, String group, Kind kind, String byDefault, Use u
             }
             case URLS -> {
                 if (!value.isEmpty()) {
-                    var ignored = ServerUrl.parseList("--" + name, value);
+                    var _ = ServerUrl.parseList("--" + name, value);
                 }
             }
             case STATE -> {
-                var ignored = InitialClusterState.parse(value);
+                var _ = InitialClusterState.parse(value);
             }
             case BOOL -> {
-                boolean ignored = GoValues.bool("--" + name, value);
+                boolean _ = GoValues.bool("--" + name, value);
             }
             case NUMBER -> {
-                long ignored = GoValues.number("--" + name, value);
+                long _ = GoValues.number("--" + name, value);
             }
             case UNSIGNED -> {
-                long ignored = GoValues.unsigned("--" + name, value);
+                long _ = GoValues.unsigned("--" + name, value);
             }
             case DURATION -> {
-                var ignored = GoDuration.parse("--" + name, GoDuration.withoutSign(value));
+                var _ = GoDuration.parse("--" + name, GoDuration.withoutSign(value));
             }
         }
     }

@@ -66,7 +66,7 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
             URI uri = new URI(text);
             return ServerUrl.namesHost(uri) && (text.equals("http://" + uri.getRawAuthority())
                     || text.equals("https://" + uri.getRawAuthority()));
-        } catch (URISyntaxException ignored) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

@@ -76,7 +76,7 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
                 throw new ConfigException(FLAG + ": \"" + text + "\" is not a JSON object");
             }
             json = read.getAsJsonObject();
-        } catch (JsonParseException malformed) {
+        } catch (JsonParseException _) {
             throw new ConfigException(FLAG + ": \"" + text + "\" is not JSON");
         }
         int megabytes = number(json, "maxsize");
@@ -92,7 +92,7 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
             if (number >= 0) {
                 return number;
             }
-        } catch (NumberFormatException ignored) {
+        } catch (NumberFormatException _) {
             // The number is out of range; the exception follows below.
         }
         throw new ConfigException(FLAG + ": " + name + " is " + value

@@ -40,7 +40,7 @@ record OfferedSuites(List<String> dropped, boolean lacks12, boolean has13) {
 
     private static Optional<TlsOptions> options(TlsSide side) {
         return switch (side) {
-            case TlsSide.Plain ignored -> Optional.empty();
+            case TlsSide.Plain _ -> Optional.empty();
             case TlsSide.SelfMade made -> Optional.of(made.options());
             case TlsSide.Files(PeerTls files) -> Optional.of(files.options());
         };

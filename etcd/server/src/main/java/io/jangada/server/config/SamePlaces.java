@@ -68,11 +68,11 @@ public final class SamePlaces {
         while (true) {
             try {
                 return Set.copyOf(List.of(InetAddress.getAllByName(at.host())));
-            } catch (UnknownHostException unknown) {
+            } catch (UnknownHostException _) {
                 if (System.nanoTime() - endNanos >= 0) {
                     return Set.of();
                 }
-                var unusedTime = new CompletableFuture<Boolean>()
+                var _ = new CompletableFuture<Boolean>()
                         .completeOnTimeout(true, PAUSE.toMillis(), TimeUnit.MILLISECONDS).join();
             }
         }

@@ -123,7 +123,7 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
                 throw new ConfigException(
                         "--initial-cluster: \"" + part + "\" must have the form name=url");
             }
-            cluster.computeIfAbsent(part.substring(0, equals).strip(), ignored -> new ArrayList<>())
+            cluster.computeIfAbsent(part.substring(0, equals).strip(), _ -> new ArrayList<>())
                     .add(ServerUrl.parse("--initial-cluster", part.substring(equals + 1)));
         }
         return Map.copyOf(cluster);

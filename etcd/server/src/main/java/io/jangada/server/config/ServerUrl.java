@@ -55,7 +55,7 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
         URI uri;
         try {
             uri = new URI(given);
-        } catch (URISyntaxException malformed) {
+        } catch (URISyntaxException _) {
             throw new ConfigException(flag + ": \"" + text + "\" is not a URL");
         }
         if (UNIX.equals(uri.getScheme()) || UNIXS.equals(uri.getScheme())) {
@@ -122,7 +122,7 @@ public record ServerUrl(String text, Place place) implements Comparable<ServerUr
     public HostPort hostPort() {
         return switch (place) {
             case Place.Tcp(HostPort at) -> at;
-            case Place.Socket ignored ->
+            case Place.Socket _ ->
                 throw new IllegalStateException(text + " is a Unix socket URL, so it has no host");
         };
     }

@@ -41,7 +41,7 @@ public record TracingConfig(ServerUrl collector, String serviceName, String inst
     private static ServerUrl collector(String address) throws ConfigException {
         try {
             return ServerUrl.parse("--distributed-tracing-address", "http://" + address);
-        } catch (ConfigException malformed) {
+        } catch (ConfigException _) {
             throw new ConfigException(
                     "--distributed-tracing-address is \"" + address + "\", must be host:port");
         }

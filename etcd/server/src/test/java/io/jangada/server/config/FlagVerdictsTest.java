@@ -42,7 +42,7 @@ class FlagVerdictsTest {
         try {
             FlagValues flags = FlagValues.of(FlagArguments.parse(arguments), Map.of());
             ServerFlags.config(flags).checkFirstStart();
-            var ignored = TracingConfig.of(flags);
+            var _ = TracingConfig.of(flags);
             return "";
         } catch (FlagSyntaxException | ConfigException refused) {
             return String.valueOf(refused.getMessage());

@@ -54,7 +54,7 @@ public final class ClientLoops implements AutoCloseable {
 
     /** Runs the task on an event loop after the delay. */
     public void later(Runnable task, long delay, TimeUnit unit) {
-        var ignored = loops.schedule(task, delay, unit);
+        var _ = loops.schedule(task, delay, unit);
     }
 
     /** Closes the connections, and then the loops. */
@@ -62,7 +62,7 @@ public final class ClientLoops implements AutoCloseable {
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         // A connection that is still closing needs its loop. Netty's default waits until the loops are quiet.
-        var ignored = channels.stream().allMatch(ClientLoops::ends)
+        var _ = channels.stream().allMatch(ClientLoops::ends)
                 ? loops.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
                 : loops.shutdownGracefully();
     }
@@ -70,7 +70,7 @@ public final class ClientLoops implements AutoCloseable {
     private static boolean ends(ManagedChannel channel) {
         try {
             return channel.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

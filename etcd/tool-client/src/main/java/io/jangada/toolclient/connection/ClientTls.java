@@ -117,7 +117,7 @@ public final class ClientTls {
             URI address = new URI("//" + address(endpoint));
             return scheme(endpoint).startsWith("unix") || address.getHost() == null
                     || address.getPort() < 0 ? Optional.empty() : Optional.of(address);
-        } catch (URISyntaxException malformed) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

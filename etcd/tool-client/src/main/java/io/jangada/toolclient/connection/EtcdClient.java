@@ -75,7 +75,7 @@ public final class EtcdClient implements AutoCloseable {
         this.connecting = connecting;
         this.credentials = credentials;
         for (String endpoint : endpoints) {
-            channels.computeIfAbsent(endpoint, ignored -> connecting.channel(endpoint, loops));
+            channels.computeIfAbsent(endpoint, _ -> connecting.channel(endpoint, loops));
         }
     }
 
@@ -199,7 +199,7 @@ public final class EtcdClient implements AutoCloseable {
                         .get(ReportService.PATH, loops, connecting.dialTimeoutMillis()));
                 case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> Optional.empty();
             };
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             return Optional.empty();
         }
     }
@@ -286,7 +286,7 @@ public final class EtcdClient implements AutoCloseable {
                 serving = endpoint;
                 return channel(endpoint);
             });
-        } catch (StatusRuntimeException ignored) { // For example, the member was lost again, or is overloaded.
+        } catch (StatusRuntimeException _) { // For example, the member was lost again, or is overloaded.
             return Optional.empty();
         }
     }

@@ -56,13 +56,13 @@ record HttpSource(URI address, @Nullable SslContext tls) {
                         new Exchange(address.getAuthority(), path, body));
             }
         }).connect(new InetSocketAddress(host, address.getPort())).channel();
-        var unusedEnd = connection.closeFuture()
-                .addListener(closed -> body.complete(Optional.empty()));
+        var _ = connection.closeFuture()
+                .addListener(_ -> body.complete(Optional.empty()));
         try {
             return body.completeOnTimeout(Optional.empty(), timeoutMillis, TimeUnit.MILLISECONDS)
                     .join();
         } finally {
-            var unusedClose = connection.close();
+            var _ = connection.close();
         }
     }
 
@@ -88,7 +88,7 @@ record HttpSource(URI address, @Nullable SslContext tls) {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            var unusedEnd = context.writeAndFlush(request);
+            var _ = context.writeAndFlush(request);
         }
 
         @Override

@@ -84,7 +84,7 @@ public final class GoText {
             StandardCharsets.UTF_8.newDecoder().decode(
                     ByteBuffer.wrap(bytes.substring(start, start + length).toByteArray()));
             return length;
-        } catch (CharacterCodingException ignored) {
+        } catch (CharacterCodingException _) {
             return 0;
         }
     }

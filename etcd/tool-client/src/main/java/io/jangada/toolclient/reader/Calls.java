@@ -90,7 +90,7 @@ public final class Calls {
             throw failed.getCause() instanceof RuntimeException cause
                     ? cause
                     : new IllegalStateException(failed);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw interrupted();
         }
     }

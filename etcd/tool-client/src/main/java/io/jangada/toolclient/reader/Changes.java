@@ -236,7 +236,7 @@ public final class Changes
             while (received <= revision && failure == null && !end.isExpired()) {
                 TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
         if (received <= revision && failure != null) {

@@ -154,7 +154,7 @@ public final class Continuity {
                 continue;
             }
             // The newest tail may still have events from before the pause, and reads their keys at a revision that is not compacted.
-            var unusedMatch = compare(source, tail());
+            var _ = compare(source, tail());
             // Without a proxy, the open watch shows that the member has kept running, so another term is only an election.
             if (pause.hasNewSender() && MemberList.of(source).isOfProxy()) {
                 noteRollback("its events come from another member or term after revision "
@@ -176,7 +176,7 @@ public final class Continuity {
 
     /** Like {@link #confirm}, and also compares the last events. */
     public void confirmTail(Side source) {
-        var unusedMatch = compare(source, tail());
+        var _ = compare(source, tail());
         confirm(source);
     }
 
@@ -204,7 +204,7 @@ public final class Continuity {
             while (tail.revision() < revision && !hasEnded && !end.isExpired()) {
                 TimeUnit.NANOSECONDS.timedWait(this, end.timeRemaining(TimeUnit.NANOSECONDS));
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
         return tail.revision() >= revision;

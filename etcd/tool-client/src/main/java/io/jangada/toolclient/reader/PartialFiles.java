@@ -46,7 +46,7 @@ public final class PartialFiles implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(files.atExit);
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "[0-9]*")) {
             all.forEach(files::deleteIfAbandoned);
-        } catch (IOException | DirectoryIteratorException ignored) {
+        } catch (IOException | DirectoryIteratorException _) {
             // A user may have the right to write to a directory, but not to list it.
         }
         return files;
@@ -66,7 +66,7 @@ public final class PartialFiles implements AutoCloseable {
                 new FileDisk().lock(other, LOCK).close();
                 DirectoryMove.delete(other);
             }
-        } catch (IOException | UncheckedIOException ignored) {
+        } catch (IOException | UncheckedIOException _) {
             // Its command still runs, or another one is deleting it.
         }
     }
@@ -81,7 +81,7 @@ public final class PartialFiles implements AutoCloseable {
     private static @Nullable DirectoryLock tryLock(Path directory) {
         try {
             return new FileDisk().lock(directory, LOCK);
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return null; // Some file systems have no locks. No other command gets this one then.
         }
     }
@@ -113,7 +113,7 @@ public final class PartialFiles implements AutoCloseable {
         discard();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException ignored) {
+        } catch (IllegalStateException _) {
             // The process is exiting.
         }
     }
@@ -128,7 +128,7 @@ public final class PartialFiles implements AutoCloseable {
                 lock.close(); // NFS cannot delete the directory of an open file.
             }
             DirectoryMove.delete(directory);
-        } catch (IOException | UncheckedIOException ignored) {
+        } catch (IOException | UncheckedIOException _) {
             // Another command is deleting it, or the next one will.
         }
     }

@@ -95,7 +95,7 @@ public final class Retries {
         }
         try {
             Thread.sleep(++sameReasonCount > QUICK_TRIES_MAX ? LONG_PAUSE : PAUSE);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         }
     }

@@ -157,7 +157,7 @@ public final class Side {
                                 + name
                                 + " has just held an election, it is split into two clusters."
                                 + " Stop the one that you do not want to keep",
-                        (first, same) -> first, LinkedHashMap::new));
+                        (first, _) -> first, LinkedHashMap::new));
     }
 
     /** The lines about the voters that this object ignores, because they follow another leader. */
@@ -241,7 +241,7 @@ public final class Side {
                     .or(() -> metrics().flatMap(all -> all.sum("process_start_time_seconds"))
                             .map(start -> Double.doubleToLongBits(start)
                                     ^ status().getHeader().getMemberId()));
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             return Optional.empty(); // One member that lags must not stop the move.
         }
     }

@@ -66,7 +66,7 @@ public record SnapshotCall(Channel member, Duration firstWait, Duration laterWai
             call.sendMessage(SnapshotRequest.getDefaultInstance());
             call.halfClose();
             return copy(inbox, new DigestOutputStream(out, SnapshotFile.sha256()), meter);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             throw Calls.interrupted();
         } finally {
             call.cancel("the client has stopped reading", null); // No effect on a finished call.

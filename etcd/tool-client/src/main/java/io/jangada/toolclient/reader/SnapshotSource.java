@@ -55,7 +55,7 @@ public final class SnapshotSource {
             member = choose(client.endpoints(), endpoint -> check(client, endpoint,
                     client.logIn(endpoint)
                             .orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException)),
-                    any -> true);
+                    _ -> true);
         } else {
             Channel only = client.channel();
             member = check(client, client.endpoints().getFirst(), only);

@@ -77,7 +77,7 @@ public record Tail(long revision, List<BackupEvent> events) {
                 }
             }
             return new Tail(revision, tail.events);
-        } catch (NeedsSnapshot ignored) {
+        } catch (NeedsSnapshot _) {
             return unknownAt(revision);
         }
     }
@@ -177,9 +177,9 @@ public record Tail(long revision, List<BackupEvent> events) {
 
         /* Sends the reads that the event needs unless it is compacted. */
         void begin(BackupEvent event) {
-            var unusedAfter = send(event, event.getRevision());
+            var _ = send(event, event.getRevision());
             if (!event.hasFingerprint()) {
-                var unusedBefore = send(event, event.getRevision() - 1);
+                var _ = send(event, event.getRevision() - 1);
             }
         }
 

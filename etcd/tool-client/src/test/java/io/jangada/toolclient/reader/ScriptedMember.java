@@ -38,7 +38,7 @@ final class ScriptedMember implements AutoCloseable {
     final CompletableFuture<Boolean> snapshotCancelled = new CompletableFuture<>();
     volatile Status read = Status.OK;
     volatile List<String> errors = List.of();
-    volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = out -> {};
+    volatile Consumer<StreamObserver<SnapshotResponse>> snapshot = _ -> {};
     volatile long revision;
     volatile long compactRevision;
     volatile long id;
@@ -49,8 +49,8 @@ final class ScriptedMember implements AutoCloseable {
     /** The response to a read of any key at any revision. */
     volatile List<KeyValue> keys = List.of();
     final AtomicInteger keyReadCount = new AtomicInteger();
-    volatile BiConsumer<WatchCreateRequest, StreamObserver<WatchResponse>> watch = (request,
-            out) -> {};
+    volatile BiConsumer<WatchCreateRequest, StreamObserver<WatchResponse>> watch = (_,
+            _) -> {};
     private final Server server;
     private final String endpoint;
 

@@ -51,7 +51,7 @@ class SnapshotCallTest {
                 .hasMessageContaining("has stalled");
         assertThat(member.snapshotCancelled).succeedsWithin(Duration.ofMinutes(1));
 
-        member.snapshot = out -> {};
+        member.snapshot = _ -> {};
         assertThatThrownBy(() -> receive(SHORT, LONG, () -> {}))
                 .hasMessageContaining("has stalled");
     }
@@ -70,7 +70,7 @@ class SnapshotCallTest {
         OutputStream broken = OutputStream.nullOutputStream();
         broken.close();
         assertThatThrownBy(() -> new SnapshotCall(client.channel(), LONG, LONG)
-                .receive(CallOptions.DEFAULT, broken, (bytes, all) -> {}))
+                .receive(CallOptions.DEFAULT, broken, (_, _) -> {}))
                 .isInstanceOf(IOException.class);
         assertThat(member.snapshotCancelled).succeedsWithin(Duration.ofMinutes(1));
     }
@@ -78,7 +78,7 @@ class SnapshotCallTest {
     private SnapshotCall.End receive(Duration first, Duration later, Runnable afterPart)
             throws IOException {
         return new SnapshotCall(client.channel(), first, later).receive(CallOptions.DEFAULT,
-                received, (bytes, all) -> afterPart.run());
+                received, (_, _) -> afterPart.run());
     }
 
     private static void send(int partCount, byte[] digest, StreamObserver<SnapshotResponse> out) {

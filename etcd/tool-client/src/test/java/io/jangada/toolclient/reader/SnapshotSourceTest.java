@@ -106,7 +106,7 @@ class SnapshotSourceTest {
     @Test
     void refusalOfTheUserIsNoFaultOfTheMember() {
         leader.read = Status.PERMISSION_DENIED;
-        assertThatThrownBy(() -> SnapshotSource.first(client, warning -> {}))
+        assertThatThrownBy(() -> SnapshotSource.first(client, _ -> {}))
                 .hasMessage("PERMISSION_DENIED");
     }
 

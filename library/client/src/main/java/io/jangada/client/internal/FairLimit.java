@@ -34,6 +34,6 @@ public final class FairLimit {
 
     public synchronized void release(long group, long amount) {
         used -= amount;
-        byGroup.computeIfPresent(group, (ignored, own) -> own == amount ? null : own - amount);
+        byGroup.computeIfPresent(group, (_, own) -> own == amount ? null : own - amount);
     }
 }

@@ -35,7 +35,7 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
             new Kind<>(3, ClientMessage.Rejection.class,
                     in -> new ClientMessage.Rejection(in.sizedBytes().toUtf8())),
             new Kind<>(4, ClientMessage.Working.class,
-                    in -> new ClientMessage.Working()),
+                    _ -> new ClientMessage.Working()),
             new Kind<>(5, ClientMessage.Request.class,
                     in -> new ClientMessage.Request(in.int64(), in.int64(), in.int64(),
                             Operation.read(in))),

@@ -41,7 +41,7 @@ public final class IoThreads {
         try {
             loop.execute(task);
             return true;
-        } catch (RejectedExecutionException closed) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }
@@ -49,7 +49,7 @@ public final class IoThreads {
     /** Runs the remaining tasks, closes all channels, and ends the threads. Waits for that, unless the loop itself calls. */
     public void close() {
         var ended = loop.parent().shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
-                .addListener(ignored -> blocking.shutdown());
+                .addListener(_ -> blocking.shutdown());
         if (!loop.inEventLoop()) {
             ended.awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         }

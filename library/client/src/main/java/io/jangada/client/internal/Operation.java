@@ -77,7 +77,7 @@ public sealed interface Operation {
         @Override
         public void write(FieldWriter out) {
             switch (how) {
-                case Consistency.Linearizable ignored -> out.int8(3);
+                case Consistency.Linearizable _ -> out.int8(3);
                 case Consistency.Stale(long minIndex, Duration lag) ->
                     out.int8(4).int64(minIndex).int64(lag.toSeconds()).int32(lag.toNanosPart());
             }

@@ -180,12 +180,12 @@ final class Administration {
             return CompletableFuture.completedFuture(done(Bytes.EMPTY));
         }
         return node.transferLeadership(to).thenApply(result -> switch (result) {
-            case TransferResult.Transferred ignored -> done(Bytes.EMPTY);
+            case TransferResult.Transferred _ -> done(Bytes.EMPTY);
             case TransferResult.Refused refused ->
                 new Outcome.Failed(Failure.REFUSED,
                         "the leadership transfer was refused: " + refused.reason());
             // The leader takes no commands during a transfer, so the client must not repeat it.
-            case TransferResult.TimedOut ignored -> new Outcome.Failed(Failure.RESULT_LOST,
+            case TransferResult.TimedOut _ -> new Outcome.Failed(Failure.RESULT_LOST,
                     "the leadership transfer to member " + Long.toHexString(to)
                             + " timed out; check which member leads now");
         });
@@ -207,7 +207,7 @@ final class Administration {
                     + name + "; wait, or choose a different name");
         }
         return node.export(directory.get().resolve(name))
-                .whenComplete((ignored, failure) -> openExports.remove(name))
+                .whenComplete((_, _) -> openExports.remove(name))
                 .thenApply(export -> done(AdminAnswers.encode(export)));
     }
 

@@ -37,7 +37,7 @@ public final class Caller {
                             ? List.of()
                             : Stream.of(tls.engine().getSession().getPeerCertificates())
                                     .map(X509Certificate.class::cast).toList());
-        } catch (SSLPeerUnverifiedException withoutCertificate) {
+        } catch (SSLPeerUnverifiedException _) {
             return new Caller(address, List.of());
         }
     }

@@ -49,7 +49,7 @@ final class ConfirmedRecoveries {
         }
         return CompletableFuture.completedFuture(confirmed)
                 .thenComposeAsync(plan -> nextStep(group, plan), blocking)
-                .whenComplete((ignored, failure) -> busyGroups.remove(group));
+                .whenComplete((_, _) -> busyGroups.remove(group));
     }
 
     /* The generation tells how far an earlier call has come, even after a restart. */
@@ -66,7 +66,7 @@ final class ConfirmedRecoveries {
         }
         return node.planRecovery()
                 .thenCompose(plan -> PlanSummary.of(host, plan).id().equals(confirmed)
-                        ? node.stop().thenComposeAsync(ignored -> recover(plan), blocking)
+                        ? node.stop().thenComposeAsync(_ -> recover(plan), blocking)
                         : failed(Failure.INVALID, "the recovery plan " + confirmed
                                 + " is outdated, mistyped or for a different group, so nothing was changed: create a new plan"));
     }

@@ -166,7 +166,7 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         Frames.send(channel,
                 new ClientMessage.Reply(request.id(), parts.groups().placement(request, outcome),
                         outcome))
-                .addListener(ignored -> answers.release(request.group(), bytes));
+                .addListener(_ -> answers.release(request.group(), bytes));
     }
 
     /** Netty calls this for a part of a frame too, so a client on a slow link hears from the host while it sends. */

@@ -83,10 +83,10 @@ final class ServedGroup<R> {
         CompletableFuture<Outcome> outcome;
         try {
             outcome = switch (operation) {
-                case Operation.Open ignored -> outcome(sessions.open());
+                case Operation.Open _ -> outcome(sessions.open());
                 case Operation.Call call -> call(call, caller);
                 case Operation.Read read -> read(read, caller);
-                case Operation.Admin ignored ->
+                case Operation.Admin _ ->
                     invalid("an administration request must be sent to the host, not to a group");
             };
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
@@ -125,7 +125,7 @@ final class ServedGroup<R> {
         var timer = timers.schedule(
                 () -> waiting.getAndSet(null) != null && outcome.complete(NOT_BEGUN),
                 read.patienceNanos(), TimeUnit.NANOSECONDS);
-        return outcome.whenComplete((ignored, failure) -> timer.cancel(false));
+        return outcome.whenComplete((_, _) -> timer.cancel(false));
     }
 
     private CompletableFuture<Outcome> call(Operation.Call call, Caller caller) {

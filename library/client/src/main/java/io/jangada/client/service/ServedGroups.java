@@ -57,7 +57,7 @@ final class ServedGroups {
     /** Runs the operation of {@code request}. The future never completes exceptionally. */
     CompletableFuture<Outcome> run(ClientMessage.Request request, Caller caller) {
         ServedGroup<?> group = groups.computeIfPresent(request.group(),
-                (id, served) -> served.sessions().isReplaced() ? null : served);
+                (_, served) -> served.sessions().isReplaced() ? null : served);
         if (group != null && group.sessions().hasFailed()) {
             return CompletableFuture.completedFuture(new Outcome.Failed(Failure.GROUP_FAILED,
                     "group " + request.group()

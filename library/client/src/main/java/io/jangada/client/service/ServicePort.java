@@ -66,7 +66,7 @@ final class ServicePort extends ChannelInitializer<Channel> {
         }
         TcpKeepAlive.enable(channel);
         connectionCount++;
-        channel.closeFuture().addListener(ignored -> connectionCount--);
+        channel.closeFuture().addListener(_ -> connectionCount--);
         TlsContexts contexts = tls;
         if (contexts == null) {
             serve(channel);

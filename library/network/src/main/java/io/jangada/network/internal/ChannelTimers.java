@@ -13,7 +13,7 @@ public final class ChannelTimers {
     /** Runs {@code task} on the loop of {@code owner} after {@code delay}, unless the channel closes first. Call it on that loop. */
     public static void schedule(Channel owner, Runnable task, long delay, TimeUnit unit) {
         Future<?> timer = owner.eventLoop().schedule(task, delay, unit);
-        ChannelFutureListener cancel = closed -> timer.cancel(false);
+        ChannelFutureListener cancel = _ -> timer.cancel(false);
         owner.closeFuture().addListener(cancel);
         timer.addListener(done -> {
             owner.closeFuture().removeListener(cancel);

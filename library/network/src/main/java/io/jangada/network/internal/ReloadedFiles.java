@@ -79,7 +79,7 @@ public final class ReloadedFiles<T> {
             var now = Files.readAttributes(file, BasicFileAttributes.class);
             return now.size() + " " + now.lastModifiedTime().to(TimeUnit.NANOSECONDS) + " "
                     + now.fileKey();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -47,10 +47,10 @@ public final class SocketFailure {
             return NATIVE_CALL.matcher(message).replaceFirst("");
         }
         return switch (first) {
-            case NoRouteToHostException ignored -> "no route to host";
-            case FileNotFoundException ignored -> "no such file";
-            case UnresolvedAddressException ignored -> "no such host";
-            case ClosedChannelException ignored -> "the connection is closed";
+            case NoRouteToHostException _ -> "no route to host";
+            case FileNotFoundException _ -> "no such file";
+            case UnresolvedAddressException _ -> "no such host";
+            case ClosedChannelException _ -> "the connection is closed";
             default -> first.getClass().getSimpleName();
         };
     }

@@ -146,12 +146,12 @@ final class Acceptor {
     }
 
     private void accept(Channel channel, HostPort address) {
-        channel.closeFuture().addListener(ignored -> connections.decrementAndGet());
+        channel.closeFuture().addListener(_ -> connections.decrementAndGet());
         if (connections.incrementAndGet() > limits.connectionsMax()) {
             refused(String.valueOf(channel.remoteAddress()),
                     "the peer port has reached its limit of " + limits.connectionsMax()
                             + " connections");
-            var ignored = channel.close();
+            var _ = channel.close();
             return;
         }
         channels.add(channel);
@@ -292,7 +292,7 @@ final class Acceptor {
         switch (verdict) {
             case Admission.Refused(String reason) -> refuse(connection, FrameKind.REFUSAL, reason);
             case Admission.Removed(String reason) -> refuse(connection, FrameKind.REMOVED, reason);
-            case Admission.Admitted ignored -> admitted(connection, hello);
+            case Admission.Admitted _ -> admitted(connection, hello);
         }
     }
 
@@ -356,7 +356,7 @@ final class Acceptor {
                 "the peer opened a new connection, which replaces this one");
         connection.watch(limits.times().keepAliveMillis());
         var incoming = new Incoming(connection, identity, from, listener, peers,
-                ignored -> entryStreams.remove(from, connection));
+                _ -> entryStreams.remove(from, connection));
         return new Receipts(connection, incoming, limits.times());
     }
 

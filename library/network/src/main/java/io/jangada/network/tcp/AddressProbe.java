@@ -44,7 +44,7 @@ final class AddressProbe implements Dialer.Attempt {
             } else {
                 loop.execute(this::tryAddress);
             }
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             found.complete(Optional.empty());
         }
         return found;

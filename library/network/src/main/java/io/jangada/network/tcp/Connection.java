@@ -92,18 +92,18 @@ final class Connection extends ByteToMessageDecoder {
 
     /** Writes frames without flushing them. */
     void write(ByteBuf frames) {
-        var ignored = channel.write(frames);
+        var _ = channel.write(frames);
     }
 
     /** Writes frames, and flushes them with all earlier ones. */
     void flush(ByteBuf frames) {
-        var ignored = channel.writeAndFlush(frames);
+        var _ = channel.writeAndFlush(frames);
     }
 
     /** Sends a last frame and closes. */
     void sendAndClose(FrameKind kind, ByteBuffer body, String reason) {
         explain(reason);
-        var ignored = channel.writeAndFlush(Frame.of(channel.alloc(), kind, 0, body))
+        var _ = channel.writeAndFlush(Frame.of(channel.alloc(), kind, 0, body))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -148,7 +148,7 @@ final class Connection extends ByteToMessageDecoder {
         }
         if (channel.isOpen()) {
             explain(reason);
-            var ignored = channel.close();
+            var _ = channel.close();
         }
     }
 
@@ -252,7 +252,7 @@ final class Connection extends ByteToMessageDecoder {
                     + ", but this member reads version " + Frame.VERSION
                     + "; the peer is incompatible, or bytes were lost");
         }
-        FrameKind ignored = FrameKind.of(Packing.kindCode(in.getByte(at + 1)));
+        FrameKind _ = FrameKind.of(Packing.kindCode(in.getByte(at + 1)));
     }
 
     private ByteBuffer inflated(ByteBuffer body) throws ProtocolException {

@@ -106,7 +106,7 @@ final class Dialer {
 
     /** Begins an attempt of an {@link AddressProbe}, on {@code loop}. */
     void probe(long member, HostPort address, EventLoop loop, Attempt attempt) {
-        var ignored = dial(hello(member, member, StreamKind.MESSAGES), address, loop, attempt);
+        var _ = dial(hello(member, member, StreamKind.MESSAGES), address, loop, attempt);
     }
 
     private Hello hello(long from, long to, StreamKind stream) {
@@ -125,7 +125,7 @@ final class Dialer {
                 List<SocketAddress> all = names.all(address, sockets);
                 loop.execute(() -> dialing.begin(all));
             });
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             dialing.end("this member is stopping");
         }
         return dialing;
@@ -211,7 +211,7 @@ final class Dialer {
                         }
                     })
                     .connect(address);
-            var ignored = connected.addListener(result -> {
+            var _ = connected.addListener(result -> {
                 if (result.isSuccess()) {
                     current.begin();
                 } else {
@@ -315,7 +315,7 @@ final class Dialer {
 
         private void decided(Connection current, Admission.Verdict verdict) {
             switch (verdict) {
-                case Admission.Admitted ignored -> {
+                case Admission.Admitted _ -> {
                     dialing.done = true;
                     current.become(dialing.attempt.established(current), limits.frameBytesMax());
                     if (dialing.hello.stream() == StreamKind.MESSAGES) {

@@ -69,7 +69,7 @@ final class Doorkeeper {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException ignored) {
+        } catch (RejectedExecutionException _) {
             // The loop has ended, and has closed the connection.
         }
     }

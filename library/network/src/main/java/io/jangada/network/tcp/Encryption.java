@@ -44,7 +44,7 @@ final class Encryption {
             return false;
         }
         String host = peer.socket().isPresent() ? HERE : peer.host();
-        var ignored = tls.get().whenComplete((context, failure) -> onLoop(connection, () -> {
+        var _ = tls.get().whenComplete((context, failure) -> onLoop(connection, () -> {
             if (failure == null) {
                 handshake(connection,
                         channel -> context.newHandler(channel.alloc(), host, peer.port()), then);
@@ -87,7 +87,7 @@ final class Encryption {
         SslHandler handler = made.apply(channel);
         handler.setHandshakeTimeoutMillis(0);
         channel.pipeline().addFirst(handler);
-        var ignored = handler.handshakeFuture().addListener(done -> {
+        var _ = handler.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
                 then.run();
             } else {

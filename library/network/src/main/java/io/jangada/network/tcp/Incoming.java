@@ -97,9 +97,9 @@ final class Incoming implements Conversation {
      */
     static boolean maySay(long peer, Message message) {
         return switch (message) {
-            case Message.Propose ignored -> true;
-            case Message.ReadIndexRequest ignored -> true;
-            case Message.TransferLeader ignored -> true;
+            case Message.Propose _ -> true;
+            case Message.ReadIndexRequest _ -> true;
+            case Message.TransferLeader _ -> true;
             case Message.AppendRequest m -> m.from() == peer;
             case Message.AppendResponse m -> m.from() == peer;
             case Message.AppendReject m -> m.from() == peer;
@@ -107,7 +107,7 @@ final class Incoming implements Conversation {
             case Message.VoteResponse m -> m.from() == peer;
             case Message.PreVoteRequest m -> m.from() == peer;
             case Message.PreVoteResponse m -> m.from() == peer;
-            case Message.InstallSnapshot ignored -> true;
+            case Message.InstallSnapshot _ -> true;
             case Message.Heartbeat m -> m.from() == peer;
             case Message.HeartbeatResponse m -> m.from() == peer;
             case Message.ReadIndexResponse m -> m.from() == peer;

@@ -177,7 +177,7 @@ final class LinkWriter {
     private void deflate(Connection current) {
         DeflatedBatch batch = new DeflatedBatch(queue);
         deflating = batch;
-        CompletableFuture<?> unusedEnd = CompletableFuture.runAsync(batch::deflate, blocking)
+        CompletableFuture<?> _ = CompletableFuture.runAsync(batch::deflate, blocking)
                 .thenRunAsync(() -> {
                     if (deflating == batch) {
                         deflating = null;

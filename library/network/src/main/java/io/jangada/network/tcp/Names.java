@@ -45,7 +45,7 @@ interface Names {
             for (InetAddress address : lookUp(at.host())) {
                 all.add(new InetSocketAddress(address, at.port()));
             }
-        } catch (UnknownHostException unknown) {
+        } catch (UnknownHostException _) {
             return List.of();
         }
         return List.copyOf(all);

@@ -54,7 +54,7 @@ public final class NettyLoops {
             if (loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class)) {
                 return true;
             }
-        } catch (NoClassDefFoundError absent) {
+        } catch (NoClassDefFoundError _) {
             // No group can be of a type that this Netty lacks.
         }
         throw new IllegalArgumentException(
@@ -70,7 +70,7 @@ public final class NettyLoops {
             String line = line(Epoll.class);
             return line.equals(line(Channel.class)) && line.equals(line(UnixChannel.class))
                     && Epoll.isAvailable();
-        } catch (LinkageError absent) {
+        } catch (LinkageError _) {
             return false;
         }
     }

@@ -54,21 +54,21 @@ final class PeerQueue {
     /** Whether {@code message} is urgent. Urgent messages have less than 100 bytes. */
     static boolean isUrgent(Message message) {
         return switch (message) {
-            case Message.VoteRequest ignored -> true;
-            case Message.VoteResponse ignored -> true;
-            case Message.PreVoteRequest ignored -> true;
-            case Message.PreVoteResponse ignored -> true;
-            case Message.Heartbeat ignored -> true;
-            case Message.HeartbeatResponse ignored -> true;
-            case Message.TimeoutNow ignored -> true;
-            case Message.AppendRequest ignored -> false;
-            case Message.AppendResponse ignored -> false;
-            case Message.AppendReject ignored -> false;
-            case Message.Propose ignored -> false;
-            case Message.ReadIndexRequest ignored -> false;
-            case Message.ReadIndexResponse ignored -> false;
-            case Message.TransferLeader ignored -> false;
-            case Message.InstallSnapshot ignored -> false;
+            case Message.VoteRequest _ -> true;
+            case Message.VoteResponse _ -> true;
+            case Message.PreVoteRequest _ -> true;
+            case Message.PreVoteResponse _ -> true;
+            case Message.Heartbeat _ -> true;
+            case Message.HeartbeatResponse _ -> true;
+            case Message.TimeoutNow _ -> true;
+            case Message.AppendRequest _ -> false;
+            case Message.AppendResponse _ -> false;
+            case Message.AppendReject _ -> false;
+            case Message.Propose _ -> false;
+            case Message.ReadIndexRequest _ -> false;
+            case Message.ReadIndexResponse _ -> false;
+            case Message.TransferLeader _ -> false;
+            case Message.InstallSnapshot _ -> false;
         };
     }
 

@@ -32,7 +32,7 @@ final class SerialTasks {
         try {
             executor.execute(this::run);
             return true;
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             synchronized (waiting) {
                 waiting.clear();
                 running = false;

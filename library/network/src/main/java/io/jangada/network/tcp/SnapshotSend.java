@@ -72,7 +72,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
     void start(Dialer dialer, PeerAddress peer) {
         HostPort first = peer.addresses().get(0);
         loop.execute(() -> {
-            var ignored = dialer.dial(peer.id(), first, StreamKind.SNAPSHOT, loop,
+            var _ = dialer.dial(peer.id(), first, StreamKind.SNAPSHOT, loop,
                     new NextAddress(dialer, peer, 1));
         });
     }
@@ -110,7 +110,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
                 SnapshotSend.this.failed(reason);
                 return;
             }
-            var ignored = dialer.dial(peer.id(), peer.addresses().get(next), StreamKind.SNAPSHOT,
+            var _ = dialer.dial(peer.id(), peer.addresses().get(next), StreamKind.SNAPSHOT,
                     loop, new NextAddress(dialer, peer, next + 1));
         }
     }
@@ -232,7 +232,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
                 loop.execute(() -> partRead(size, deflated == null ? part : deflated,
                         deflated == null ? Packing.PLAIN : Packing.DEFLATED, failure));
             });
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             reading = false;
             finish(false, "this member is stopping");
         }
@@ -315,7 +315,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
         }
         try {
             blocking.execute(source::close);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             source.close();
         }
     }

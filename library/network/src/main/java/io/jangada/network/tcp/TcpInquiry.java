@@ -56,7 +56,7 @@ public final class TcpInquiry {
                 .failedFuture(new IOException("cannot resolve the host name " + address.host()));
         for (SocketAddress place : Names.SYSTEM.all(address,
                 SocketTypes.of(runtime.loops()))) {
-            answer = answer.exceptionallyCompose(failed -> ask(place, address, group));
+            answer = answer.exceptionallyCompose(_ -> ask(place, address, group));
         }
         return answer;
     }
@@ -74,7 +74,7 @@ public final class TcpInquiry {
                         channel.pipeline().addLast(connection);
                     }
                 }).connect(place);
-        var ignored = connected.addListener(done -> {
+        var _ = connected.addListener(done -> {
             Connection connection = connected.channel().pipeline().get(Connection.class);
             if (done.isSuccess() && connection != null) {
                 begin(connection, address, group);
@@ -86,7 +86,7 @@ public final class TcpInquiry {
     }
 
     private void begin(Connection connection, HostPort address, long group) {
-        boolean unusedIsTls = new Encryption(options).dialed(connection, address, () -> connection
+        boolean _ = new Encryption(options).dialed(connection, address, () -> connection
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
         ChannelTimers.schedule(connection.channel(),

@@ -208,7 +208,7 @@ public final class TcpNetwork implements Network {
         };
         try {
             runtime.blocking().execute(fail);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             fail.run();
         }
     }
@@ -286,7 +286,7 @@ public final class TcpNetwork implements Network {
             var fewer = copyOfLinks();
             fewer.remove(peer);
             links = fewer;
-            var ignored = link.close();
+            var _ = link.close();
         }
     }
 
@@ -369,7 +369,7 @@ public final class TcpNetwork implements Network {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        var probe = new AddressProbe(known.get(), address -> false, dialer, runtime.loops().next(),
+        var probe = new AddressProbe(known.get(), _ -> false, dialer, runtime.loops().next(),
                 Patience.full(limits.times()));
         return probe.start().thenApply(found -> Optional.of(probe.failures())
                 .filter(failures -> found.isEmpty() && !failures.isEmpty()));
@@ -409,7 +409,7 @@ public final class TcpNetwork implements Network {
     private static void await(List<Future<?>> closing) {
         long end = System.nanoTime() + CLOSE_NANOS_MAX;
         for (Future<?> one : closing) {
-            boolean ignored = one.awaitUninterruptibly(Math.max(1, end - System.nanoTime()),
+            boolean _ = one.awaitUninterruptibly(Math.max(1, end - System.nanoTime()),
                     TimeUnit.NANOSECONDS);
         }
     }

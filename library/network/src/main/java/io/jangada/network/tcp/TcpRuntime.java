@@ -48,7 +48,7 @@ public record TcpRuntime(EventLoopGroup loops, Executor blocking, RandomGenerato
 
     /** Ends the event loops and waits for that. Close the networks first. */
     public void shutdown() {
-        boolean ignored = loops.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+        boolean _ = loops.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(2 * SHUTDOWN_SECONDS, TimeUnit.SECONDS);
     }
 }

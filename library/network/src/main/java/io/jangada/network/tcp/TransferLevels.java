@@ -32,7 +32,7 @@ final class TransferLevels {
             minuteStart = now;
             logged.clear();
         }
-        Set<Long> groups = logged.computeIfAbsent(level, ignored -> new HashSet<>());
+        Set<Long> groups = logged.computeIfAbsent(level, _ -> new HashSet<>());
         if (groups.size() < GROUPS_MAX) {
             groups.add(group);
         }

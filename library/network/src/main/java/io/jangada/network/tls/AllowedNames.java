@@ -124,7 +124,7 @@ final class AllowedNames {
             validator.checkPermitted(name);
             validator.checkExcluded(name);
             return true;
-        } catch (NameConstraintValidatorException violated) {
+        } catch (NameConstraintValidatorException _) {
             return false;
         }
     }

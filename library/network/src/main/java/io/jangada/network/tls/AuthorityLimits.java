@@ -64,7 +64,7 @@ final class AuthorityLimits {
         try {
             Class.forName("org.bouncycastle.cert.jcajce.JcaX509CertificateHolder");
             return true;
-        } catch (ClassNotFoundException missing) {
+        } catch (ClassNotFoundException _) {
             return false;
         }
     }

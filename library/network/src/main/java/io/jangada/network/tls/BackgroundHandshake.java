@@ -26,7 +26,7 @@ final class BackgroundHandshake extends SslHandler {
     static SslHandler of(SSLEngine engine, Channel channel, AtMost threads) {
         Steps steps = new Steps(channel, engine, threads);
         SslHandler handler = new BackgroundHandshake(engine, steps);
-        handler.handshakeFuture().addListener(done -> steps.end());
+        handler.handshakeFuture().addListener(_ -> steps.end());
         return handler;
     }
 
@@ -69,7 +69,7 @@ final class BackgroundHandshake extends SslHandler {
             hasBegun = true;
             try {
                 queue.execute(() -> run(step));
-            } catch (RejectedExecutionException stopping) {
+            } catch (RejectedExecutionException _) {
                 run(step);
             }
         }
@@ -82,7 +82,7 @@ final class BackgroundHandshake extends SslHandler {
             channel.pipeline().fireExceptionCaught(
                     new SSLHandshakeException(
                             "the client has begun a renegotiation, which is not allowed"));
-            var ignored = channel.close();
+            var _ = channel.close();
         }
 
         private void run(Runnable step) {
@@ -96,7 +96,7 @@ final class BackgroundHandshake extends SslHandler {
                         channel.read();
                     }
                 });
-            } catch (RejectedExecutionException stopped) {
+            } catch (RejectedExecutionException _) {
                 // The loop has closed its connections.
             }
         }

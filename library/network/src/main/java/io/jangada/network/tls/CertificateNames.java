@@ -68,7 +68,7 @@ public final class CertificateNames {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return names == null ? List.of() : names;
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return List.of();
         }
     }
@@ -81,8 +81,8 @@ public final class CertificateNames {
         try {
             return new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().stream()
                     .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                    .map(part -> String.valueOf(part.getValue())).reduce((former, last) -> last);
-        } catch (InvalidNameException e) {
+                    .map(part -> String.valueOf(part.getValue())).reduce((_, last) -> last);
+        } catch (InvalidNameException _) {
             return Optional.empty();
         }
     }

@@ -55,7 +55,7 @@ final class IgnoredExtensions extends PKIXCertPathChecker {
                                 .map(DistributionPoint::getDistributionPoint)
                                 .allMatch(name -> name == null
                                         || name.getType() == DistributionPointName.FULL_NAME);
-            } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
+            } catch (IOException | IllegalArgumentException | IllegalStateException _) {
                 return false;
             }
         }

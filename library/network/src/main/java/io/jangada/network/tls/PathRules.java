@@ -38,7 +38,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
                 path.get(i - 1).verify(path.get(i).getPublicKey());
             }
             return true;
-        } catch (GeneralSecurityException otherKey) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

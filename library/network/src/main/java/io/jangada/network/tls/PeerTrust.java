@@ -51,10 +51,10 @@ public sealed interface PeerTrust {
     /** Whether the connecting end needs a certificate. */
     default boolean provesDialers() {
         return switch (this) {
-            case Mutual ignored -> true;
+            case Mutual _ -> true;
             case PublicAuthorities(Dialers dialers) -> dialers == Dialers.PROVEN;
-            case AcceptorOnly ignored -> false;
-            case Anyone ignored -> false;
+            case AcceptorOnly _ -> false;
+            case Anyone _ -> false;
         };
     }
 }

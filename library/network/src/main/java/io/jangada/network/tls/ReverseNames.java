@@ -40,7 +40,7 @@ final class ReverseNames {
         }
         try {
             return inDns(query(address), "dns:");
-        } catch (NamingException nowhere) {
+        } catch (NamingException _) {
             return List.of();
         }
     }
@@ -56,7 +56,7 @@ final class ReverseNames {
                     names.addAll(Arrays.asList(words).subList(1, words.length));
                 }
             }
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return List.of();
         }
         return List.copyOf(names);

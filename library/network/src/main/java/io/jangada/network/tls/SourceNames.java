@@ -47,7 +47,7 @@ final class SourceNames {
         try {
             return Arrays.stream(InetAddress.getAllByName(host))
                     .anyMatch(one -> one.getHostAddress().equals(address));
-        } catch (UnknownHostException nowhere) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

@@ -106,7 +106,7 @@ final class SystemAuthorities {
                     entries.add(entry);
                 }
             }
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return entries;
         }
         return entries;
@@ -122,7 +122,7 @@ final class SystemAuthorities {
                     all.addAll(List.of(known.getAcceptedIssuers()));
                 }
             }
-        } catch (GeneralSecurityException none) {
+        } catch (GeneralSecurityException _) {
             return List.of();
         }
         return List.copyOf(all);

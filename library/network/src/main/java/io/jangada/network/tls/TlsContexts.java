@@ -116,7 +116,7 @@ public final class TlsContexts {
                 reload();
                 then.accept(latest());
             });
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             then.accept(latest());
         }
     }
@@ -183,9 +183,9 @@ public final class TlsContexts {
         switch (tls.trust()) {
             case PeerTrust.Mutual mutual -> files.add(mutual.authorityFile());
             case PeerTrust.AcceptorOnly acceptor -> files.add(acceptor.authorityFile());
-            case PeerTrust.PublicAuthorities ignored -> {
+            case PeerTrust.PublicAuthorities _ -> {
             }
-            case PeerTrust.Anyone ignored -> {
+            case PeerTrust.Anyone _ -> {
             }
         }
         return List.copyOf(files);

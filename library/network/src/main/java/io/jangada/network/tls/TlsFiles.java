@@ -94,7 +94,7 @@ final class TlsFiles {
         try {
             blocks = read(file).blocks().stream()
                     .filter(block -> block.type().equals(PemBlock.CERTIFICATE)).toList();
-        } catch (TlsFileException unreadable) {
+        } catch (TlsFileException _) {
             return certificates;
         }
         for (PemBlock block : blocks) {

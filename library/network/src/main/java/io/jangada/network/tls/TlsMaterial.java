@@ -34,9 +34,9 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
         List<X509Certificate> authorities = switch (tls.trust()) {
             case PeerTrust.Mutual mutual -> TlsFiles.authorities(mutual.authorityFile());
             case PeerTrust.AcceptorOnly only -> TlsFiles.authorities(only.authorityFile());
-            case PeerTrust.PublicAuthorities ignored ->
+            case PeerTrust.PublicAuthorities _ ->
                 SystemAuthorities.all();
-            case PeerTrust.Anyone ignored -> List.of();
+            case PeerTrust.Anyone _ -> List.of();
         };
         List<KeyFiles> dialer = tls.options().dialerKeys();
         return new TlsMaterial(acceptor, dialer.isEmpty() ? acceptor : shown(dialer.get(0)),
@@ -52,8 +52,8 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
         Stream<KnownCertificate> trusted = switch (tls.trust()) {
             case PeerTrust.Mutual mutual -> known(mutual.authorityFile(), true, authorities);
             case PeerTrust.AcceptorOnly only -> known(only.authorityFile(), true, authorities);
-            case PeerTrust.PublicAuthorities ignored -> Stream.empty();
-            case PeerTrust.Anyone ignored -> Stream.empty();
+            case PeerTrust.PublicAuthorities _ -> Stream.empty();
+            case PeerTrust.Anyone _ -> Stream.empty();
         };
         return Stream.concat(shown, trusted).distinct().toList();
     }

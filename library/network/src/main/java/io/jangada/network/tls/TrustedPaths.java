@@ -59,7 +59,7 @@ final class TrustedPaths {
             try {
                 List<String> uses = certificate.getExtendedKeyUsage();
                 return uses == null || uses.contains(use) || uses.contains(ANY_USE);
-            } catch (CertificateParsingException malformed) {
+            } catch (CertificateParsingException _) {
                 return false;
             }
         }

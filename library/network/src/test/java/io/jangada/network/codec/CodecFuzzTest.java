@@ -81,7 +81,7 @@ class CodecFuzzTest {
     private static Optional<Message> decoded(byte[] bytes) {
         try {
             return Optional.of(MessageCodec.decode(ByteBuffer.wrap(bytes)));
-        } catch (MalformedMessageException refused) {
+        } catch (MalformedMessageException _) {
             return Optional.empty();
         }
     }

@@ -15,7 +15,7 @@ class ChannelTimersTest {
     void timerLeavesTheLoopWhenItsChannelCloses() {
         ChannelTimers.schedule(channel, () -> {}, 1, TimeUnit.HOURS);
         assertThat(channel.runScheduledPendingTasks()).isPositive();
-        var ignored = channel.pipeline().close(); // The channel's own method would cancel all timers.
+        var _ = channel.pipeline().close(); // The channel's own method would cancel all timers.
         assertThat(channel.runScheduledPendingTasks()).isEqualTo(-1);
     }
 

@@ -120,7 +120,7 @@ final class Members implements AutoCloseable {
         blocking.shutdown();
         try {
             assertThat(blocking.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

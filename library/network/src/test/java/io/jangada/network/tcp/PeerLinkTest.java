@@ -102,7 +102,7 @@ class PeerLinkTest {
     /** The loop reads the welcome, and then finds the message's task ahead of the one that tells the listener. */
     @Test
     void listenersNoteLeavesBeforeAMessageThatRacesTheWelcome() throws Exception {
-        heard.onConnected = id -> link.note(Bytes.utf8("first"));
+        heard.onConnected = _ -> link.note(Bytes.utf8("first"));
         peer.close();
         peer = RawPeer.accept(server).welcome(2);
         try (RawPeer entries = RawPeer.accept(server)) {

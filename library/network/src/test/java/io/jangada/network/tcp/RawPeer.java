@@ -148,9 +148,9 @@ final class RawPeer implements AutoCloseable {
                 next = in.read();
             } while (next >= 0);
             return true;
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return false;
-        } catch (IOException reset) {
+        } catch (IOException _) {
             return true;
         }
     }

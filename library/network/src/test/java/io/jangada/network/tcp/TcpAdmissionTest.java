@@ -63,8 +63,8 @@ class TcpAdmissionTest {
 
     @Test
     void acceptingEndDecidesFirstAndThenTheOther() throws Exception {
-        Member two = start(2, true, id -> ADMITTED);
-        sendFromOneToTwo(start(1, true, id -> ADMITTED), two);
+        Member two = start(2, true, _ -> ADMITTED);
+        sendFromOneToTwo(start(1, true, _ -> ADMITTED), two);
 
         assertThat(two.heard().next()).isEqualTo(Samples.numbered(1, 2, 1));
         // Once for each of the link's two connections.
@@ -74,20 +74,20 @@ class TcpAdmissionTest {
 
     @Test
     void acceptingEndCanRefuseAlsoWithALongReason() throws Exception {
-        assertThat(failure(start(1, true, id -> ADMITTED),
-                start(2, true, peer -> new Admission.Refused("not you" + "!".repeat(1_000)))))
+        assertThat(failure(start(1, true, _ -> ADMITTED),
+                start(2, true, _ -> new Admission.Refused("not you" + "!".repeat(1_000)))))
                 .contains("refused: not you!");
     }
 
     @Test
     void connectingEndCanRefuse() throws Exception {
-        assertThat(failure(start(1, true, peer -> new Admission.Refused("not you")),
-                start(2, true, id -> ADMITTED))).contains("not you");
+        assertThat(failure(start(1, true, _ -> new Admission.Refused("not you")),
+                start(2, true, _ -> ADMITTED))).contains("not you");
     }
 
     @Test
     void failureOfTheAdmissionRefuses() throws Exception {
-        assertThat(failure(start(1, true, id -> ADMITTED), start(2, true, peer -> {
+        assertThat(failure(start(1, true, _ -> ADMITTED), start(2, true, _ -> {
             throw new IllegalStateException("broken");
         }))).contains("an exception occurred while checking whether the peer may connect")
                 .contains("broken");
@@ -95,30 +95,30 @@ class TcpAdmissionTest {
 
     @Test
     void removedMemberLearnsWhy() throws Exception {
-        assertThat(failure(start(1, true, id -> ADMITTED),
-                start(2, true, peer -> new Admission.Removed("we went on"))))
+        assertThat(failure(start(1, true, _ -> ADMITTED),
+                start(2, true, _ -> new Admission.Removed("we went on"))))
                 .contains("this member was removed from the cluster: we went on");
     }
 
     /** Otherwise a member of an earlier cluster with the same IDs could stop a member of the present one. */
     @Test
     void refusedPeerIsNotToldOfARemoval() throws Exception {
-        Member two = start(2, true, peer -> new Admission.Refused("not you"));
+        Member two = start(2, true, _ -> new Admission.Refused("not you"));
         two.network().removePeer(1);
-        assertThat(failure(start(1, true, id -> ADMITTED), two)).endsWith("refused: not you");
+        assertThat(failure(start(1, true, _ -> ADMITTED), two)).endsWith("refused: not you");
     }
 
     @Test
     void memberWithoutAdmissionRefusesOneThatMustBeChecked() throws Exception {
         Member two = members.start(2);
         two.network().removePeer(1);
-        assertThat(failure(start(1, true, id -> ADMITTED), two))
+        assertThat(failure(start(1, true, _ -> ADMITTED), two))
                 .endsWith("protocol versions 2 to 2, but this member speaks 1");
     }
 
     @Test
     void memberWithoutAdmissionShowsAnEmptyCredentialInBothDirections() throws Exception {
-        Member one = start(1, false, id -> ADMITTED);
+        Member one = start(1, false, _ -> ADMITTED);
         Member two = members.start(2);
         Members.introduce(1, one, 2, two);
         one.network().send(1, Samples.numbered(1, 2, 1));
@@ -132,7 +132,7 @@ class TcpAdmissionTest {
     /** Earlier releases accept no other size. */
     @Test
     void welcomeInTheFirstProtocolHasNoCredential() throws Exception {
-        try (RawPeer peer = RawPeer.connect(start(1, false, id -> ADMITTED).address())) {
+        try (RawPeer peer = RawPeer.connect(start(1, false, _ -> ADMITTED).address())) {
             peer.send(FrameKind.HELLO, hello(2).encoded());
             assertThat(peer.receive().text()).hasSize(12);
         }
@@ -143,7 +143,7 @@ class TcpAdmissionTest {
         Bytes longest = Bytes.wrap(new byte[Admission.CREDENTIAL_BYTES_MAX]);
         Hello hello = new Hello(Members.CLUSTER, 2, 1, StreamKind.MESSAGES, Compression.NONE,
                 new Hello.Offer(2, 2, longest));
-        try (RawPeer peer = RawPeer.connect(start(1, true, id -> ADMITTED).address())) {
+        try (RawPeer peer = RawPeer.connect(start(1, true, _ -> ADMITTED).address())) {
             peer.send(FrameKind.HELLO, hello.encoded());
             assertThat(peer.receive().kind()).isEqualTo(FrameKind.WELCOME);
             assertThat(shown).containsExactly(longest);

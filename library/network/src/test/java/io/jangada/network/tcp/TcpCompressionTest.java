@@ -158,7 +158,7 @@ class TcpCompressionTest {
                     Members.peer(2, new HostPort("127.0.0.1", server.getLocalPort())));
             try (RawPeer messages = RawPeer.accept(server)) {
                 assertThat(messages.receive().kind()).isEqualTo(FrameKind.HELLO);
-                one.network().sendSnapshot(1, INSTALL, new Zeros(200_000), ignored -> {});
+                one.network().sendSnapshot(1, INSTALL, new Zeros(200_000), _ -> {});
                 try (RawPeer snapshot = RawPeer.accept(server).welcome(2,
                         Compression.DEFLATE)) {
                     snapshot.receiveBytes();

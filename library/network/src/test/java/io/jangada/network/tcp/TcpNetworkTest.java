@@ -225,7 +225,7 @@ class TcpNetworkTest {
             begun.countDown();
             try {
                 busy.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });

@@ -33,7 +33,7 @@ final class AtMostTest {
 
     @Test
     void rejectedTaskIsNotQueued() {
-        Executor one = new AtMost(1, task -> {
+        Executor one = new AtMost(1, _ -> {
             throw new RejectedExecutionException();
         });
         assertThatThrownBy(() -> one.execute(() -> done.add(1)))

@@ -222,7 +222,7 @@ class CertificateRulesTest {
 
     private static String outcome(TlsContexts acceptor, TlsContexts dialer, String host) {
         try {
-            var ignored = Handshakes.between(acceptor, dialer, host);
+            var _ = Handshakes.between(acceptor, dialer, host);
             return ACCEPTED;
         } catch (Exception refused) {
             return TlsFailure.reason(refused);

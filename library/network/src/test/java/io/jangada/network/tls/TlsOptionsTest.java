@@ -217,11 +217,11 @@ class TlsOptionsTest {
         X509Certificate star = certificate("star", "*.cluster.invalid");
         List<String> names = List.of("node7.invalid", "etcd-1.cluster.invalid");
 
-        SourceNames.check(second, "10.0.0.1", ignored -> names);
-        SourceNames.check(star, "10.0.0.1", ignored -> names);
-        SourceNames.check(star, "10.0.0.1", ignored -> List.of("a.b.cluster.invalid"));
+        SourceNames.check(second, "10.0.0.1", _ -> names);
+        SourceNames.check(star, "10.0.0.1", _ -> names);
+        SourceNames.check(star, "10.0.0.1", _ -> List.of("a.b.cluster.invalid"));
         assertThatThrownBy(() -> SourceNames.check(second, "10.0.0.1",
-                ignored -> List.of("etcd-2.cluster.invalid")))
+                _ -> List.of("etcd-2.cluster.invalid")))
                 .isInstanceOf(CertificateException.class);
     }
 

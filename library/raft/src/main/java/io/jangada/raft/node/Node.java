@@ -128,7 +128,7 @@ public final class Node {
 
     /** Starts the node: it checks for a first Ready, which a restart may have left. */
     public void start() {
-        submit(Request.certain(ignored -> {}, ignored -> {}));
+        submit(Request.certain(_ -> {}, _ -> {}));
     }
 
     /**
@@ -203,7 +203,7 @@ public final class Node {
 
     /** Queues an event from this process. It is only dropped after {@link #stop}. */
     public void step(LocalEvent event) {
-        Request request = Request.certain(core -> core.step(event), ignored -> {});
+        Request request = Request.certain(core -> core.step(event), _ -> {});
         boolean advances = event instanceof LocalEvent.StorageAppended
                 || event instanceof LocalEvent.StorageApplied;
         wakeIfNeeded(advances ? mailbox.putAdvance(request) : mailbox.put(request));
@@ -237,7 +237,7 @@ public final class Node {
 
     /** Reports that the process of {@code peer} has ended: see {@link RawNode#reportGone}. */
     public void reportGone(long peer, Comparator<Long> precedence) {
-        submit(Request.certain(core -> core.reportGone(peer, precedence), ignored -> {}));
+        submit(Request.certain(core -> core.reportGone(peer, precedence), _ -> {}));
     }
 
     /**
@@ -250,7 +250,7 @@ public final class Node {
 
     /** Reports that the storage has loaded entries: see {@link RawNode#entriesLoaded}. */
     public void entriesLoaded() {
-        submit(Request.certain(RawNode::entriesLoaded, ignored -> {}));
+        submit(Request.certain(RawNode::entriesLoaded, _ -> {}));
     }
 
     private boolean wakeIfNeeded(Mailbox.Put put) {
@@ -293,7 +293,7 @@ public final class Node {
             } catch (IllegalArgumentException refused) {
                 answer.completeExceptionally(refused);
             }
-        }, ignored -> answer.completeExceptionally(new NodeStoppedException())));
+        }, _ -> answer.completeExceptionally(new NodeStoppedException())));
         return answer;
     }
 
@@ -302,7 +302,7 @@ public final class Node {
      * report the result.
      */
     public void transferLeader(long target, Consumer<? super TransferOutcome> outcome) {
-        transferLeader(target, outcome, ignored -> {});
+        transferLeader(target, outcome, _ -> {});
     }
 
     /**
@@ -345,7 +345,7 @@ public final class Node {
         wakeIfNeeded(mailbox.putAdvance(Request.certain(core -> {
             core.advance();
             slotTaken = false;
-        }, ignored -> {})));
+        }, _ -> {})));
     }
 
     private void submit(Request request) {

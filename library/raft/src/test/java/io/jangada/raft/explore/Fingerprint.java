@@ -45,8 +45,8 @@ final class Fingerprint {
             case Enum<?> constant -> text.append(constant.name()).append(';');
             case String string -> text.append(string).append('"');
             case Bytes bytes -> text.append(bytes.toUtf8()).append('"');
-            case RaftConfig ignored -> text.append('?');
-            case Scope ignored -> text.append('?');
+            case RaftConfig _ -> text.append('?');
+            case Scope _ -> text.append('?');
             case Optional<?> optional -> add(optional.orElse(null));
             default -> addObject(value);
         }

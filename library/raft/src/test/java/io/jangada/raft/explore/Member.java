@@ -106,12 +106,12 @@ final class Member {
     void take(Input input) {
         switch (input) {
             case Input.Deliver deliver -> core.step(fault.received(deliver.message()));
-            case Input.Campaign ignored -> core.campaign();
-            case Input.Propose ignored -> core.propose(List.of(Bytes.utf8("of " + id)));
-            case Input.Change ignored -> core.proposeConfChange(scope.change().orElseThrow());
-            case Input.Heartbeat ignored -> core.tick();
-            case Input.Written ignored -> write(writes.remove());
-            case Input.Crash ignored -> throw new IllegalArgumentException("a crash");
+            case Input.Campaign _ -> core.campaign();
+            case Input.Propose _ -> core.propose(List.of(Bytes.utf8("of " + id)));
+            case Input.Change _ -> core.proposeConfChange(scope.change().orElseThrow());
+            case Input.Heartbeat _ -> core.tick();
+            case Input.Written _ -> write(writes.remove());
+            case Input.Crash _ -> throw new IllegalArgumentException("a crash");
         }
         drain();
     }

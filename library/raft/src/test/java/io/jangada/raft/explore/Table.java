@@ -169,7 +169,7 @@ final class Table {
     private int number(Member core, Durable base, @Nullable Local before, @Nullable Input input,
             int writes) {
         core.takeSent();
-        return numbers.computeIfAbsent(Key.of(fingerprint.of(core)), added -> {
+        return numbers.computeIfAbsent(Key.of(fingerprint.of(core)), _ -> {
             locals.add(new Local(base, before, input, writes, core, this));
             return locals.size() - 1;
         });

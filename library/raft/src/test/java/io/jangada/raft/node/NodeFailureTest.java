@@ -32,7 +32,7 @@ final class NodeFailureTest {
             new RawNode(RaftConfig.builder(1,
                     MemoryStorage.withConfState(ConfState.ofVoters(List.of(1L))), new Random(1))
                     .build()),
-            loop::add, NodeLimits.DEFAULT, ready -> handler.run());
+            loop::add, NodeLimits.DEFAULT, _ -> handler.run());
 
     private void runLoop() {
         while (!loop.isEmpty()) {
@@ -62,7 +62,7 @@ final class NodeFailureTest {
     @Test
     void aCallbackThatThrowsTooDoesNotHideTheFailure() {
         var failure = new IllegalStateException("the disk has failed");
-        node.propose(Bytes.EMPTY, outcome -> {
+        node.propose(Bytes.EMPTY, _ -> {
             throw new UnsupportedOperationException();
         });
 
@@ -91,7 +91,7 @@ final class NodeFailureTest {
 
     @Test
     void aHandlerMayWaitForALaterStageButNotForTheStatus() {
-        var onAnotherThread = node.fullStatus().thenCompose(status -> new CompletableFuture<>());
+        var onAnotherThread = node.fullStatus().thenCompose(_ -> new CompletableFuture<>());
 
         handleAReadyWith(() -> {
             assertThatThrownBy(node.fullStatus()::get).isInstanceOf(IllegalStateException.class);

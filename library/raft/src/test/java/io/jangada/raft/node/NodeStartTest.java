@@ -98,7 +98,7 @@ final class NodeStartTest {
         save(node, storage, next()); // Saves the node's vote for itself.
         Ready empty = next();
         assertThat(empty.entries()).containsExactly(entry(2, 2, ""));
-        node.propose(Bytes.utf8("foo"), ignored -> {});
+        node.propose(Bytes.utf8("foo"), _ -> {});
         save(node, storage, empty);
 
         Ready proposed = next();

@@ -112,7 +112,7 @@ final class NodeTest {
             if (entry.type() != EntryType.NORMAL) {
                 ConfChange change = ConfChangeCodec.decode(entry.type(), entry.data())
                         .orElseThrow();
-                CompletableFuture<?> unusedEnd = node.applyConfChange(change)
+                CompletableFuture<?> _ = node.applyConfChange(change)
                         .thenAccept(confStates::add);
             }
         }
@@ -307,7 +307,7 @@ final class NodeTest {
         Node node = node(NodeLimits.DEFAULT, true);
         var late = new ArrayList<CompletableFuture<?>>();
         node.propose(Bytes.utf8("held"), outcomes::add);
-        node.readIndex(Bytes.utf8("r"), ignored -> {
+        node.readIndex(Bytes.utf8("r"), _ -> {
             late.add(node.fullStatus());
             node.stop();
         });

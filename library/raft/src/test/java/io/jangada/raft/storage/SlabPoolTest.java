@@ -13,7 +13,7 @@ final class SlabPoolTest {
     @Test
     void keepsNoMoreThanItsBound() {
         var pool = new SlabPool(3L * Slab.BYTES);
-        var ignored = pool.take(1, 0); // Another log keeps the pool in use.
+        var _ = pool.take(1, 0); // Another log keeps the pool in use.
         List<Slab> given = Stream.generate(() -> pool.take(1, 0)).limit(10).toList();
         Slab single = pool.take(Slab.LARGE_BYTES / 2, 0);
         Slab large = pool.take(Slab.BYTES, Slab.LARGE_BYTES);

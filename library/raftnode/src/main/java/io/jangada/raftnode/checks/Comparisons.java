@@ -91,7 +91,7 @@ public final class Comparisons implements GroupPart {
                     : questions.ask(member, number -> new PeerMessage.ChecksumWanted(number,
                             group.id(), index, version), left));
         }
-        CompletableFuture<?> unusedEnd = CompletableFuture
+        CompletableFuture<?> _ = CompletableFuture
                 .allOf(answers.values().toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> inbox.post(new GroupEvent.ChecksumsKnown(call, index, answers,
                         deadlineNanos, attempts - 1)));

@@ -119,7 +119,7 @@ public final class Diagnosis implements GroupPart {
 
     public List<FollowerDetails> followers() {
         boolean isAsleep = group.status().isAsleep();
-        return last.followers().stream().filter(ignored -> group.leads())
+        return last.followers().stream().filter(_ -> group.leads())
                 .sorted(Comparator.comparingLong(Seen::member))
                 .<FollowerDetails>map(seen -> new MemberDetails.Follower(seen.member(),
                         seen.match(), seen.lagEntries(),

@@ -65,7 +65,7 @@ public final class OwnChecksum {
                     && applier.index() == index
                     && (sessions == null || !sessions.lacksLoggedLimits())) {
                 applier.takeStateNow(state -> checksum.complete(compute(state)),
-                        ignored -> checksum.complete(OptionalLong.empty()));
+                        _ -> checksum.complete(OptionalLong.empty()));
             } else {
                 checksum.complete(OptionalLong.empty());
             }

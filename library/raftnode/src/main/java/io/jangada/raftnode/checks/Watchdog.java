@@ -72,7 +72,7 @@ public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, 
         report(new Stalls(diskChecks >= ApplyHealth.STALL_CHECKS, areAllBlocked,
                 areAllBlocked ? GroupSet.NONE : GroupSet.of(stalled)));
         if (!handOvers.isEmpty()) {
-            CompletableFuture<?> unusedEnd = LeaderDrain.begin(nodeLoop, handOvers);
+            CompletableFuture<?> _ = LeaderDrain.begin(nodeLoop, handOvers);
         }
     }
 

@@ -38,7 +38,7 @@ final class HistorySurvey {
         Map<Long, CompletableFuture<Bytes>> open = new TreeMap<>();
         round.forEach((id, route) -> open.put(id, askAlong.apply(route)));
         return CompletableFuture.allOf(open.values().toArray(CompletableFuture<?>[]::new))
-                .thenCompose(ignored -> {
+                .thenCompose(_ -> {
                     open.forEach((id, body) -> GroupHistory.decode(body.join())
                             .ifPresent(history -> answers.put(id, history)));
                     return ask(nextRound());

@@ -65,7 +65,7 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
                 throw refusal(group, "the plan " + confirmed
                         + " is outdated, mistyped or for a different group: run the command without --confirm to get a new plan");
             }
-            return tellFounders(group, answers).thenApply(ignored -> plan);
+            return tellFounders(group, answers).thenApply(_ -> plan);
         });
     }
 

@@ -116,9 +116,9 @@ public final class RecoveryPlanner {
     /** Plans the recovery. {@code ended} completes when the group has stopped, and its loops drop all tasks. */
     public CompletableFuture<Plan> plan(CompletableFuture<Void> ended,
             CompletableFuture<Void> hostClosed) {
-        CompletableFuture<?> unusedStop = ended.thenRun(() -> {
+        CompletableFuture<?> _ = ended.thenRun(() -> {
             if (survivor.isFenced()) {
-                CompletableFuture<?> unusedClose = hostClosed
+                CompletableFuture<?> _ = hostClosed
                         .thenRun(() -> refuse("the host is closed"));
             } else {
                 refuseAsStopped();
@@ -130,7 +130,7 @@ public final class RecoveryPlanner {
     }
 
     private void tryToRead() {
-        CompletableFuture<?> unusedEnd = survivor.reads().readIndex().thenAccept(read -> {
+        CompletableFuture<?> _ = survivor.reads().readIndex().thenAccept(read -> {
             if (read instanceof ReadResult.Ready) {
                 refuse("the group has a leader with a majority: remove or replace its lost members instead");
             } else if (!result.isDone()) {
@@ -205,7 +205,7 @@ public final class RecoveryPlanner {
         } else if (!maybeNameBetter(own, survey) && !maybeRefuseState()) {
             try {
                 accept(own, survey, group.members(), uncommittedTerms(own));
-            } catch (CompactedException | UnavailableException unstable) {
+            } catch (CompactedException | UnavailableException _) {
                 refuse("this member's latest log entries are not on disk yet: check the disk, and plan again");
             }
         }
@@ -334,7 +334,7 @@ public final class RecoveryPlanner {
     }
 
     private void failWith(CompletableFuture<?> step) {
-        CompletableFuture<?> unusedEnd = step.whenComplete((ignored, failure) -> {
+        CompletableFuture<?> _ = step.whenComplete((_, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             }

@@ -83,7 +83,7 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         data.snapshots().maybeAttach(data.stored(config.group()), machine, random);
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
-        AppliedState unusedState = machine.recover();
+        AppliedState _ = machine.recover();
         var saved = new BufferedInputStream(exported);
         saved.mark(1);
         boolean isEmpty = saved.read() < 0;

@@ -46,7 +46,7 @@ public record FailedExport(ExportTarget target, GroupData data, StateMachine<?> 
             throw target.refusal(
                     "the member has no stored state; export on a member that has the group's data");
         }
-        return writeStored(stored, new AppliedState(mark.id(), mark.confState()), ignored -> {});
+        return writeStored(stored, new AppliedState(mark.id(), mark.confState()), _ -> {});
     }
 
     private GroupExport writeStored(StoredGroup stored, AppliedState base, StateWriter state)

@@ -40,7 +40,7 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
         long applied = Math.max(status.applied(), storage.firstIndexInMemory() - 1);
         List<Entry> entries = entriesFrom(applied);
         CompletableFuture<StateSnapshot> taken = new CompletableFuture<>();
-        CompletableFuture<?> unusedEnd = taken.thenApply(state -> writeRunning(state, entries))
+        CompletableFuture<?> _ = taken.thenApply(state -> writeRunning(state, entries))
                 .thenAccept(tail -> done.complete(tail.summary(status.commit())))
                 .exceptionally(failure -> {
                     done.completeExceptionally(failure);
@@ -57,10 +57,10 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
             applier.takeState(taken::complete, taken::completeExceptionally);
             return;
         }
-        CompletableFuture<?> unusedEnd = reads.read(Consistency.atLeast(applied))
+        CompletableFuture<?> _ = reads.read(Consistency.atLeast(applied))
                 .thenAccept(permit -> {
                     switch (permit) {
-                        case ReadResult.Ready ignored ->
+                        case ReadResult.Ready _ ->
                             applier.takeState(taken::complete, taken::completeExceptionally);
                         case ReadResult.Refused refused ->
                             taken.completeExceptionally(target.refusal(refused.reason()));
@@ -77,7 +77,7 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
         if (applied <= storage.lastIndex()) {
             try {
                 entries.add(empty(new EntryId(storage.term(applied), applied)));
-            } catch (CompactedException | UnavailableException impossible) {
+            } catch (CompactedException | UnavailableException _) {
                 throw new InvariantViolation(
                         "the Raft log is missing the entry at index " + applied);
             }

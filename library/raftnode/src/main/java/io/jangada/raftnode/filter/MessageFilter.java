@@ -113,10 +113,10 @@ public final class MessageFilter {
     private static boolean counts(Message message, Situation now) {
         PeerLog log = now.senderLog();
         return switch (message) {
-            case Message.AppendResponse ignored -> log.follows(now.members());
-            case Message.HeartbeatResponse ignored -> log.follows(now.members());
+            case Message.AppendResponse _ -> log.follows(now.members());
+            case Message.HeartbeatResponse _ -> log.follows(now.members());
             // Without its refusals, a voter with a loss gets no entries. So a false alarm changes nothing on its disk.
-            case Message.AppendReject ignored -> log.follows(now.members());
+            case Message.AppendReject _ -> log.follows(now.members());
             case Message.VoteResponse vote when vote.granted() -> log.isBound(now.members());
             case Message.PreVoteResponse vote when vote.granted() -> !log.isReplaced();
             default -> true;
@@ -136,7 +136,7 @@ public final class MessageFilter {
             case Message.AppendRequest append -> checkAppend(append, now);
             case Message.Heartbeat beat -> checkCommit(beat, now);
             case Message.Propose proposed -> checkProposal(proposed, now);
-            case Message.InstallSnapshot ignored -> new Drop(Reason.NO_SNAPSHOT_FILE);
+            case Message.InstallSnapshot _ -> new Drop(Reason.NO_SNAPSHOT_FILE);
             default -> new Pass(message);
         };
     }

@@ -96,7 +96,7 @@ public final class LossDetection {
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
-                (level, event, id) -> group.level(level, event), losses, bindings,
+                (level, event, _) -> group.level(level, event), losses, bindings,
                 peers::isAccepted, witnesses::knowsMissingRun, scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA

@@ -85,7 +85,7 @@ public final class PeerRemovals {
             Reads reader = reads.get(id);
             if (group != null && reader != null && !group.members().contains(peer)
                     && canJudge(group, peer, log)) {
-                CompletableFuture<?> unusedEnd = reader.read(Consistency.LINEARIZABLE)
+                CompletableFuture<?> _ = reader.read(Consistency.LINEARIZABLE)
                         .thenAcceptAsync(read -> {
                             if (read instanceof ReadResult.Ready
                                     && group.status().membership().lacks(peer)) {

@@ -51,7 +51,7 @@ final class CommitNotices {
     }
 
     void send(Message.AppendRequest append) {
-        Follower follower = followers.computeIfAbsent(append.to(), ignored -> new Follower());
+        Follower follower = followers.computeIfAbsent(append.to(), _ -> new Follower());
         if (!append.entries().isEmpty()) {
             follower.awaited = Math.max(follower.awaited,
                     group.laziness().lastAwaited(append.entries(), append.to()));

@@ -171,7 +171,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEffect.CountSleptTick() -> parts.core.tick();
             case GroupEffect.StepMessage(Message message) -> parts.node.step(message);
             case GroupEffect.TransferLeader(long to, var result) -> transferLeader(to, result);
-            case GroupEffect.ProposeEmpty() -> parts.node.propose(Bytes.EMPTY, ignored -> {});
+            case GroupEffect.ProposeEmpty() -> parts.node.propose(Bytes.EMPTY, _ -> {});
             case GroupEffect.ProposeAsLeader(ConfChange change, var result) -> {
                 parts.proposals.proposeAsLeader(change, result);
                 postAfter(result, new GroupEvent.ChangeEnded());
@@ -181,7 +181,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                 postAfter(result, new GroupEvent.ChangeEnded());
             }
             case GroupEffect.AdvanceMembership() -> {
-                var unusedEnd = parts.node.fullStatus().thenAccept(parts.membership::check);
+                var _ = parts.node.fullStatus().thenAccept(parts.membership::check);
             }
             case GroupEffect.AfterCore(GroupEvent event) ->
                 postAfter(parts.node.fullStatus(), event);
@@ -255,7 +255,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.Export(var file, var result) -> parts.runningExport(file).begin(result);
             case GroupEvent.Inspect(Channels channels, var result) -> {
                 // A fault in here fails the call, and not the group.
-                var unusedEnd = result.completeAsync(() -> inside(channels), Runnable::run);
+                var _ = result.completeAsync(() -> inside(channels), Runnable::run);
             }
             case GroupEvent.AddObserver(var observer) -> parts.group.observers().add(observer);
             case GroupEvent.AddLogListener(LogListener listener) ->
@@ -280,7 +280,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.TakeSnapshot take -> parts.snapshots.requested(take);
             case GroupEvent.CompareMembers compare -> parts.comparisons.requested(compare);
             case GroupEvent.AskCoreStatus(var result) -> {
-                var unusedEnd = parts.node.fullStatus().handle((status, stopped) -> stopped == null
+                var _ = parts.node.fullStatus().handle((status, stopped) -> stopped == null
                         ? result.complete(status)
                         : result.completeExceptionally(stopped));
             }
@@ -357,7 +357,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
 
     private void tick() {
         // This call notices a suspension of the machine before somebody can set the wall clock.
-        long unusedNow = host.suspendableClock.nanos();
+        long _ = host.suspendableClock.nanos();
         Group group = parts.group;
         group.tick(parts.log.isOverLimit());
         if (group.status().isRemoved() && parts.sleep.isInTouch()) {
@@ -420,7 +420,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         long index = committed.id().index();
         ConfChange plain = ConfChangeEntries.plain(committed.change());
         parts.repair.bindings().apply(committed.id(), plain);
-        var unusedEnd = parts.node.applyConfChange(committed.change())
+        var _ = parts.node.applyConfChange(committed.change())
                 .whenComplete((next, failure) -> {
                     if (failure == null) {
                         membershipChanged(index, next, plain.context(), parts.peers.isNews(index));
@@ -481,7 +481,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
     }
 
     private void postAfter(CompletableFuture<?> step, GroupEvent event) {
-        var unusedEnd = step.thenRun(() -> parts.loop.post(event));
+        var _ = step.thenRun(() -> parts.loop.post(event));
     }
 
     @Override

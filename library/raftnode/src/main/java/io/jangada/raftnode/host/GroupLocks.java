@@ -19,7 +19,7 @@ final class GroupLocks {
             while (holders.putIfAbsent(group, Thread.currentThread()) != null) {
                 wait();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
                     "interrupted while waiting for another RaftHost call on group " + group);

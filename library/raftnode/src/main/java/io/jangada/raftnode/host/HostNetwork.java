@@ -66,7 +66,7 @@ record HostNetwork(Network network, @Nullable EventLoopGroup own) {
             network.close();
         } finally {
             if (own != null) {
-                Future<?> ignored = own.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                Future<?> _ = own.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             }
         }
     }

@@ -255,7 +255,7 @@ public final class LifeCycle {
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.
-            CompletableFuture<?> unusedEnd = node.stop();
+            CompletableFuture<?> _ = node.stop();
         }
         data.checkOpen();
         return node;
@@ -266,7 +266,7 @@ public final class LifeCycle {
         if (node == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return GuardedFuture.of(node.stop().thenCompose(ignored -> node.released()));
+        return GuardedFuture.of(node.stop().thenCompose(_ -> node.released()));
     }
 
     public void recover(RecoveryPlanner.Plan plan) throws IOException {
@@ -323,7 +323,7 @@ public final class LifeCycle {
                 result.completeExceptionally(failed);
             }
         };
-        CompletableFuture<?> unusedEnd = node.released().thenRun(() -> {
+        CompletableFuture<?> _ = node.released().thenRun(() -> {
             if (!fileTasks.maybeExecute(settings.loops().background(), work)) {
                 result.completeExceptionally(GroupData.hostClosed(data.memberId()));
             }
@@ -370,7 +370,7 @@ public final class LifeCycle {
     private void awaitRest(long group) throws IOException {
         try {
             stop(group).get(REST_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
                     "interrupted while waiting for group " + group + " to stop");

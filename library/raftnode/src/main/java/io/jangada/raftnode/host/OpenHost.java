@@ -381,9 +381,9 @@ public final class OpenHost {
                 groups.view(node -> new LateProposals.Leaving(node.group(),
                         node.leadership.handOver())),
                 questions, nodeLoop, clock, this::stopAll);
-        CompletableFuture<?> unusedEnd = LeaderDrain
+        CompletableFuture<?> _ = LeaderDrain
                 .begin(nodeLoop, groups.<Consumer<GroupEvent>>view(node -> node.loop::handle).all())
-                .whenComplete((ignored, failure) -> late.await());
+                .whenComplete((_, _) -> late.await());
         return closed;
     }
 
@@ -398,9 +398,9 @@ public final class OpenHost {
         snapshots.store().close();
         List<CompletableFuture<?>> stopped = new ArrayList<>();
         groups.all().forEach(group -> stopped.add(group.stop()));
-        CompletableFuture<?> unusedEnd = all(stopped)
-                .thenCompose(ignored -> fileTasks.close())
-                .whenComplete((ignored, failure) -> walLoop.execute(() -> {
+        CompletableFuture<?> _ = all(stopped)
+                .thenCompose(_ -> fileTasks.close())
+                .whenComplete((_, _) -> walLoop.execute(() -> {
                     isClosingFiles = true;
                     bursts.flush();
                     closeAndLog("log", writer::close);
@@ -446,7 +446,7 @@ public final class OpenHost {
         }
         try {
             end.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOGGER.log(Level.WARNING,

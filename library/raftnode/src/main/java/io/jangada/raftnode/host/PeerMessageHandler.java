@@ -73,7 +73,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
                 introductions.receive(from, page, reply);
             }
             case PeerMessage.PageAnswer answer -> introductions.receive(from, answer);
-            case PeerMessage.PagesWanted ignored -> introductions.pagesWanted(from);
+            case PeerMessage.PagesWanted _ -> introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
                 post(refusal.group(), new GroupEvent.ForwardRefused(refusal));
             case PeerMessage.Removed(long group, long index) ->
@@ -85,7 +85,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
             case PeerMessage.Question question -> questions.receive(from, question, reply);
             case PeerMessage.Answer answer -> questions.receive(from, answer);
             case PeerMessage.ChecksumWanted asked -> {
-                CompletableFuture<?> unusedEnd = group(asked.group()).map(
+                CompletableFuture<?> _ = group(asked.group()).map(
                         node -> asked.index() == FirstStates.INDEX
                                 ? CompletableFuture.completedFuture(node.firstStates
                                         .map(FirstStates::answer).orElse(Bytes.EMPTY))
@@ -94,7 +94,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
             }
             case PeerMessage.ChangeWanted asked -> {
-                CompletableFuture<?> unusedEnd = group(asked.group())
+                CompletableFuture<?> _ = group(asked.group())
                         .map(node -> node.membership.answer(asked.change()))
                         .orElse(CompletableFuture.completedFuture(ChangeAnswer.NOT_HERE))
                         .thenAccept(answer -> reply
@@ -115,7 +115,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
 
     private static void answer(long number, Consumer<PeerMessage> reply,
             CompletableFuture<Bytes> body) {
-        CompletableFuture<?> unusedEnd = body
+        CompletableFuture<?> _ = body
                 .thenAccept(known -> reply.accept(new PeerMessage.Answer(number, known)));
     }
 

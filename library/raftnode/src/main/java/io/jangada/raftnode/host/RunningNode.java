@@ -284,14 +284,14 @@ public final class RunningNode<R> {
     public CompletableFuture<GroupExport> export(Path file) {
         ExportTarget target = exportTarget(requireNonNull(file, "file"));
         if (group.isStopped()) {
-            return ended.thenCompose(ignored -> group.status().failure().isPresent()
+            return ended.thenCompose(_ -> group.status().failure().isPresent()
                     ? host.lifeCycle().atRest(this,
                             () -> new FailedExport(target, host.data, machine, status().commit())
                                     .write())
                     : CompletableFuture.failedFuture(target.refusal("the group has stopped")));
         }
         CompletableFuture<GroupExport> done = call(end -> new GroupEvent.Export(file, end));
-        CompletableFuture<?> unusedStop = ended
+        CompletableFuture<?> _ = ended
                 .thenRun(() -> done.completeExceptionally(target.refusal("the group has stopped")));
         return done;
     }
@@ -374,7 +374,7 @@ public final class RunningNode<R> {
 
     /** Completes when the group has stopped and the last call of its state machine is over. Does not stop the group. */
     CompletableFuture<Void> released() {
-        return ended.thenCompose(ignored -> applyLoop.close());
+        return ended.thenCompose(_ -> applyLoop.close());
     }
 
     public Inbox inbox() {

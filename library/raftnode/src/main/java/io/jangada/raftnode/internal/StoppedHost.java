@@ -194,7 +194,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         GroupLoader.Loaded recovered;
         try (SnapshotStore snapshots = openSnapshots()) {
             recovered = GroupLoader.stopped(config, machine, snapshots,
-                    (resets, mark, hardState) -> {}, stored);
+                    (_, _, _) -> {}, stored);
         }
         TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
         return new GroupExport(end.state().last(), end.uncommittedCount());
@@ -220,13 +220,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                 SnapshotStore snapshots = openSnapshots()) {
             long self = identity.memberId();
             GroupLoader.Loaded recovered = GroupLoader.stopped(configAlone(group), machine,
-                    snapshots, (resets, mark, hardState) -> {
+                    snapshots, (_, mark, hardState) -> {
                         wal.mark(group, mark);
                         wal.append(group, hardState, List.of());
                         wal.force();
                     }, wal.group(group));
             HardState before = recovered.storage().initialState().hardState();
-            TailEnd end = TailEnd.read(recovered, wal.group(group), page -> {});
+            TailEnd end = TailEnd.read(recovered, wal.group(group), _ -> {});
             EntryId last = end.state().last();
             long term = Math.max(before.term(), last.term()) + 1;
             List<Entry> changes = entries(changes(end.state().confState(), self), term,

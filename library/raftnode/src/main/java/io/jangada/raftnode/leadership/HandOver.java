@@ -60,7 +60,7 @@ public final class HandOver {
             begin(next.choose());
         }
         CompletableFuture<Void> end = open == null ? CompletableFuture.completedFuture(null) : open;
-        CompletableFuture<?> unusedEnd = end
+        CompletableFuture<?> _ = end
                 .thenRun(() -> result.complete(!group.leads() || next.hasCandidate()));
     }
 

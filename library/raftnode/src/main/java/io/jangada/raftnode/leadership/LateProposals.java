@@ -56,7 +56,7 @@ public final class LateProposals {
             afterRoundTrip(this::await);
         } else {
             var answers = ping(expecting);
-            var unusedEnd = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> pinged(answers));
         }
     }
@@ -67,7 +67,7 @@ public final class LateProposals {
         for (Leaving node : nodes) {
             for (long member : node.group().members()) {
                 if (member != node.group().memberId()) {
-                    var unusedAnswer = answers.computeIfAbsent(member,
+                    var _ = answers.computeIfAbsent(member,
                             peer -> questions.ask(peer,
                                     number -> new PeerMessage.LogEndWanted(number,
                                             node.group().id()),

@@ -46,10 +46,10 @@ public final class LeaderDrain {
         while (openCount < OPEN_MAX && waiting.hasNext() && !over.isDone()) {
             var call = new GroupEvent.StepDown(new CompletableFuture<>());
             waiting.next().accept(call);
-            CompletableFuture<Void> one = call.result().thenAccept(ignored -> {});
+            CompletableFuture<Void> one = call.result().thenAccept(_ -> {});
             if (!one.isDone()) {
                 openCount++;
-                CompletableFuture<?> unusedEnd = within(GROUP_NANOS_MAX, one).thenRunAsync(() -> {
+                CompletableFuture<?> _ = within(GROUP_NANOS_MAX, one).thenRunAsync(() -> {
                     openCount--;
                     beginMore();
                 }, nodeLoop);

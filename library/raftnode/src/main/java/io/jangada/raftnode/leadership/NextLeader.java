@@ -92,7 +92,7 @@ public final class NextLeader {
     long choose() {
         Status leader = core.status();
         long target = leader.basic().transferTarget();
-        return isActiveCandidate(target, leader) ? target : best(leader, peer -> true);
+        return isActiveCandidate(target, leader) ? target : best(leader, _ -> true);
     }
 
     /**

@@ -100,7 +100,7 @@ public final class GroupLoader {
     /** Repeats a restore of files that a crash has interrupted. */
     public interface FileRestore {
         /** For a state machine without file snapshots. */
-        FileRestore NONE = (machine, held, mark) -> held;
+        FileRestore NONE = (_, held, _) -> held;
 
         /** Returns the position of {@code machine}, which has recovered {@code held}. The log begins after {@code mark}. */
         AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
@@ -156,7 +156,7 @@ public final class GroupLoader {
             SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
-                new FairScheduler(Runnable::run, Runnable::run, peer -> false).newFlow());
+                new FairScheduler(Runnable::run, Runnable::run, _ -> false).newFlow());
         return new GroupLoader(config, machine, snapshots, stored, marks, null)
                 .load(storage, FileRestore.NONE, null);
     }

@@ -226,7 +226,7 @@ public final class GroupLog implements GroupPart, WalClient {
         try {
             writer.reset(this, new SnapshotMark(new EntryId(storage.term(index), index),
                     storage.initialState().confState()));
-        } catch (CompactedException | UnavailableException impossible) {
+        } catch (CompactedException | UnavailableException _) {
             throw new InvariantViolation("the Raft log is missing the entry at index " + index);
         }
     }

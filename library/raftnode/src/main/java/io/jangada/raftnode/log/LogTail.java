@@ -61,7 +61,7 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         }
         try {
             return List.copyOf(storage.entries(index + 1, storage.lastIndex() + 1, Long.MAX_VALUE));
-        } catch (CompactedException impossible) {
+        } catch (CompactedException _) {
             throw new InvariantViolation(
                     "the entries after index " + index
                             + " are needed, but the Raft log starts at index "

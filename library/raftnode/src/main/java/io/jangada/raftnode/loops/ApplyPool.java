@@ -109,7 +109,7 @@ public final class ApplyPool {
 
     /** Runs {@code task} on one of the threads, after the last call of a state machine. All groups must have stopped. */
     public void whenDone(Runnable task) {
-        CompletableFuture<?> unusedEnd = unfinished.close()
+        CompletableFuture<?> _ = unfinished.close()
                 .thenRun(() -> threads.get(0).execute(task));
     }
 

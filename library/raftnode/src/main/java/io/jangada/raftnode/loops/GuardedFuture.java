@@ -23,7 +23,7 @@ public final class GuardedFuture<T extends @Nullable Object> extends Completable
     /** A future that ends as {@code source} does. */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> source) {
         CompletableFuture<T> guarded = new GuardedFuture<>();
-        CompletableFuture<?> unusedEnd = source.handle((result, failure) -> failure == null
+        CompletableFuture<?> _ = source.handle((result, failure) -> failure == null
                 ? guarded.complete(result)
                 : guarded.completeExceptionally(failure));
         return guarded;

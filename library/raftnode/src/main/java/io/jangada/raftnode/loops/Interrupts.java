@@ -44,7 +44,7 @@ public final class Interrupts {
     /** Clears the current thread's flag, if the thread is shared. Call it after the application's code. */
     public static void clear() {
         if (Thread.currentThread().isInterrupted() && SHARED.get()) {
-            boolean unusedFlag = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
     }
 }

@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 @FunctionalInterface
 public interface LogLevels {
     /** Leaves every level as it is. */
-    LogLevels UNCHANGED = (level, event, group) -> level;
+    LogLevels UNCHANGED = (level, _, _) -> level;
 
     /**
      * Counts an event, and returns the level for its line: {@code level} or DEBUG.

@@ -150,7 +150,7 @@ public final class ThreadEventLoop implements EventLoop {
                     return;
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -55,7 +55,7 @@ final class AddressCheck implements MembershipStep {
                     Stream.of(given.addresses(), known.working(), known.all()).flatMap(List::stream)
                             .distinct().toList()));
             if (!search.isDone()) {
-                var unusedEnd = search.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+                var _ = search.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
             }
         }
         if (!search.isDone()) {

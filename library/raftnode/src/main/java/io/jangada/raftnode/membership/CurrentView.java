@@ -29,11 +29,11 @@ final class CurrentView implements MembershipStep {
     public Verdict advance(MembershipView view) {
         if (read == null) {
             read = readIndex.get();
-            var unusedEnd = read.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+            var _ = read.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
         }
         return switch (read.getNow(null)) {
             case null -> MembershipSteps.WAIT;
-            case ReadResult.Ready ignored -> MembershipSteps.NEXT;
+            case ReadResult.Ready _ -> MembershipSteps.NEXT;
             case ReadResult.Refused refused ->
                 MembershipSteps.refused(ChangeRefusal.NOT_TAKEN, view,
                         "cannot confirm the current membership, because the linearizable read was refused: "

@@ -75,7 +75,7 @@ final class Forwarding implements MembershipStep {
         Duration patience = group.config().proposalTimeout().multipliedBy(PROPOSAL_TIMEOUTS)
                 .plusNanos(Math.clamp(change.within().toNanos(), 0, FOREVER_NANOS));
         CompletableFuture<AskResult> answer = questions.ask(leader, this::message, patience);
-        var unusedEnd = answer.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+        var _ = answer.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
         return answer;
     }
 

@@ -70,7 +70,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     private List<MembershipStep> update(Member member, Bytes attachment) {
         ConfChange update = change(ConfChangeType.UPDATE_NODE, member, attachment);
         return List.of(known(member.id()), calls.addressChecked(member, Claim.ANNOUNCED),
-                calls.propose(known(member.id()), view -> Optional.of(update)));
+                calls.propose(known(member.id()), _ -> Optional.of(update)));
     }
 
     private List<MembershipStep> addVoter(Member member, Duration within) {
@@ -131,7 +131,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
 
     /** If this member no longer leads, lets its successor make the {@code rest} of the call. */
     private MembershipStep passedOn(ChangeRequest rest) {
-        return when(view -> !view.leads(), calls.routed(rest, view -> true));
+        return when(view -> !view.leads(), calls.routed(rest, _ -> true));
     }
 
     private static MembershipStep known(long id) {
@@ -197,7 +197,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         ConfChange addition = change(ConfChangeType.ADD_LEARNER_NODE, member, attachment);
         ConfChange correction = change(ConfChangeType.UPDATE_NODE, member, attachment);
         return calls.propose(guard, view -> view.isMember(member.id())
-                ? Optional.of(correction).filter(ignored -> hasOtherAddress(member))
+                ? Optional.of(correction).filter(_ -> hasOtherAddress(member))
                 : Optional.of(addition));
     }
 
@@ -211,7 +211,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         ConfChange promotion = joint(List.of(single(ConfChangeType.ADD_NODE, id)), addresses);
         return calls.propose(together(known(id), calls.quorumKept(voters -> voters.with(id))),
                 view -> Optional.of(promotion)
-                        .filter(ignored -> !view.config().incoming().contains(id)));
+                        .filter(_ -> !view.config().incoming().contains(id)));
     }
 
     private MembershipStep swap(long from, Member to) {
@@ -220,7 +220,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 List.of(to));
         return calls.propose(
                 together(known(from), known(to.id()), quorumAfterSwap(from, to)),
-                view -> Optional.of(swap));
+                _ -> Optional.of(swap));
     }
 
     private MembershipStep quorumAfterSwap(long from, Member to) {

@@ -193,7 +193,7 @@ final class MembershipSteps {
 
         private String advice(MembershipView view) {
             return snapshotObstacle.get()
-                    .filter(ignored -> wasHeard && view.match(id) <= 0)
+                    .filter(_ -> wasHeard && view.match(id) <= 0)
                     .map(obstacle -> "The leader cannot send it a snapshot: " + obstacle)
                     .orElse("Check that the member is running and reachable");
         }
@@ -249,8 +249,8 @@ final class MembershipSteps {
             MembershipResult result = proposed.getNow(null);
             return switch (result) {
                 case null -> WAIT;
-                case MembershipResult.Changed ignored -> NEXT;
-                case MembershipResult.Refused(DropReason reason, long ignored) when reason == DropReason.LEADER_CHANGED
+                case MembershipResult.Changed _ -> NEXT;
+                case MembershipResult.Refused(DropReason reason, long _) when reason == DropReason.LEADER_CHANGED
                         && view.nowTick() < lastTick ->
                     retry(view);
                 case MembershipResult.Refused refused ->

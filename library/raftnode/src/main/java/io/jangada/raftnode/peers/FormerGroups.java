@@ -58,7 +58,7 @@ public final class FormerGroups {
                             () -> new LastMembers(in.int64(), in.entryId(),
                                     in.set(Integer.MAX_VALUE, in::int64)))
                     : List.of();
-        } catch (MalformedFieldException unknown) {
+        } catch (MalformedFieldException _) {
             return List.of();
         }
     }

@@ -127,7 +127,7 @@ public final class Peers {
     }
 
     Peer add(long id) {
-        return table.computeIfAbsent(id, ignored -> new Peer());
+        return table.computeIfAbsent(id, _ -> new Peer());
     }
 
     @Nullable

@@ -41,7 +41,7 @@ public final class Questions {
     /** Written once by {@link #close}; read by all. */
     private volatile boolean closed;
     /** Written by {@link #answerWith}, read by the event loops. */
-    private volatile Answerer answerer = (from, question, reply) -> {};
+    private volatile Answerer answerer = (_, _, _) -> {};
 
     private record Open(long peer, long deadlineNanos, CompletableFuture<AskResult> future) {}
 

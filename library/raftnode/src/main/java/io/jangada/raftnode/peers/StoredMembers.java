@@ -36,7 +36,7 @@ public record StoredMembers(Peers peers, Disk disk, Path directory) {
         try {
             return OnlyVoter.is(peers.memberId(), ConfState.ofVoters(written))
                     || OnlyVoter.isByLog(peers.memberId(), log);
-        } catch (IOException noProof) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -133,10 +133,10 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
 
     private void refuseChange(Envelope envelope, ConfChangeRefusal refusal) {
         boolean mayRetry = switch (refusal) {
-            case ConfChangeRefusal.Pending ignored -> true;
-            case ConfChangeRefusal.MustLeaveJoint ignored -> true;
-            case ConfChangeRefusal.NotJoint ignored -> false;
-            case ConfChangeRefusal.Impossible ignored -> false;
+            case ConfChangeRefusal.Pending _ -> true;
+            case ConfChangeRefusal.MustLeaveJoint _ -> true;
+            case ConfChangeRefusal.NotJoint _ -> false;
+            case ConfChangeRefusal.Impossible _ -> false;
         };
         if (envelope.proposer() == member) {
             changes.end(envelope.sequence(),

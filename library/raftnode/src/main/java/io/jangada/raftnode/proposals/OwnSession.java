@@ -116,7 +116,7 @@ public final class OwnSession implements GroupPart {
     }
 
     private void report(long number, CompletableFuture<? extends ProposalResult<?>> attempt) {
-        var unusedEnd = attempt
+        var _ = attempt
                 .thenAccept(result -> inbox.post(new GroupEvent.AttemptEnded(number, result)));
     }
 
@@ -131,7 +131,7 @@ public final class OwnSession implements GroupPart {
                 case ProposalResult.Refused<?> refused when refused.retry() ->
                     call.refusal = refused.reason();
                 case ProposalResult.Refused<?> refused -> giveUp(call, refused.reason());
-                case ProposalResult.Unknown<?> ignored -> call.isInDoubt = true;
+                case ProposalResult.Unknown<?> _ -> call.isInDoubt = true;
             }
         }
         advance();
@@ -150,7 +150,7 @@ public final class OwnSession implements GroupPart {
                 openingRefusal = refused.reason();
             case ProposalResult.Refused<?> refused ->
                 List.copyOf(waiting).forEach(call -> giveUp(call, refused.reason()));
-            case ProposalResult.Unknown<?> ignored -> openingRefusal = DropReason.NO_ANSWER;
+            case ProposalResult.Unknown<?> _ -> openingRefusal = DropReason.NO_ANSWER;
         }
     }
 

@@ -123,7 +123,7 @@ final class PendingProposals<T> {
                     term = id.term();
                     index = id.index();
                 }
-                case ProposeOutcome.Forwarded(long ignored) -> term = coreTerm.getAsLong();
+                case ProposeOutcome.Forwarded(long _) -> term = coreTerm.getAsLong();
                 case ProposeOutcome.Dropped(DropReason reason, long known) ->
                     PendingProposals.this.end(sequence, endings.refused(reason, known));
             }

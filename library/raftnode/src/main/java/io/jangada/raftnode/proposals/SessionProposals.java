@@ -68,9 +68,9 @@ public final class SessionProposals<R> implements GroupPart {
             return unlessAhead(command, version);
         }
         return proposeLimits().thenCompose(result -> switch (result) {
-            case ProposalResult.Applied<R> ignored -> unlessAhead(command, version);
+            case ProposalResult.Applied<R> _ -> unlessAhead(command, version);
             case ProposalResult.Refused<R> refused -> CompletableFuture.completedFuture(refused);
-            case ProposalResult.Unknown<R> ignored ->
+            case ProposalResult.Unknown<R> _ ->
                 proposals.refuse(command, DropReason.NO_ANSWER);
         });
     }
@@ -134,7 +134,7 @@ public final class SessionProposals<R> implements GroupPart {
         long timeoutTicks = group.config().electionTimeoutTicks();
         owingTicks = owesLimits() ? owingTicks + 1 : 0;
         if (owingTicks % (10 * timeoutTicks) == timeoutTicks) {
-            CompletableFuture<?> unusedEnd = proposeLimits();
+            CompletableFuture<?> _ = proposeLimits();
         }
     }
 

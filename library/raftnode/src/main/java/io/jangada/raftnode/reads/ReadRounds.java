@@ -136,8 +136,8 @@ final class ReadRounds {
             future.complete(new ReadResult.Refused(DropReason.OVERLOADED, leader));
             return;
         }
-        CompletableFuture<?> unusedEnd = future
-                .whenComplete((ignored, failure) -> count.decrementAndGet());
+        CompletableFuture<?> _ = future
+                .whenComplete((_, _) -> count.decrementAndGet());
         waiting.offer(read);
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             inbox.post(new GroupEvent.ReadsQueued());

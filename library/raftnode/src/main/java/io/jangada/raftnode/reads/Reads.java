@@ -132,7 +132,7 @@ public final class Reads implements GroupPart {
 
     private void begin(Consistency how, CompletableFuture<ReadResult> permit) {
         begin(permit, switch (how) {
-            case Consistency.Linearizable ignored -> () -> linearizable(permit);
+            case Consistency.Linearizable _ -> () -> linearizable(permit);
             case Consistency.Stale stale -> () -> stale(stale, permit);
         });
     }
@@ -150,7 +150,7 @@ public final class Reads implements GroupPart {
 
     private void linearizable(CompletableFuture<ReadResult> permit) {
         Moment asked = new Moment(clock.suspensions(), clock.beginNanos());
-        CompletableFuture<?> unusedEnd = permit.thenAccept(result -> {
+        CompletableFuture<?> _ = permit.thenAccept(result -> {
             if (result instanceof ReadResult.Ready) {
                 applyLoop.progressed();
                 confirmed(asked);
@@ -183,9 +183,9 @@ public final class Reads implements GroupPart {
             refuse(permit, DropReason.NO_LEADER);
         } else {
             CompletableFuture<ReadResult> round = new CompletableFuture<>();
-            CompletableFuture<?> unusedEnd = round.thenAccept(result -> {
+            CompletableFuture<?> _ = round.thenAccept(result -> {
                 switch (result) {
-                    case ReadResult.Ready ignored -> await(how.minIndex(), permit);
+                    case ReadResult.Ready _ -> await(how.minIndex(), permit);
                     case ReadResult.Refused refused -> permit.complete(refused);
                 }
             });
@@ -213,7 +213,7 @@ public final class Reads implements GroupPart {
     private void refresh() {
         if (refreshing.compareAndSet(false, true)) {
             CompletableFuture<ReadResult> round = new CompletableFuture<>();
-            CompletableFuture<?> unusedEnd = round.thenAccept(ignored -> refreshing.set(false));
+            CompletableFuture<?> _ = round.thenAccept(_ -> refreshing.set(false));
             linearizable(round);
         }
     }
@@ -224,8 +224,8 @@ public final class Reads implements GroupPart {
             refuse(permit, DropReason.OVERLOADED);
             return;
         }
-        CompletableFuture<?> unusedEnd = permit
-                .whenComplete((ignored, failure) -> waitingCount.decrementAndGet());
+        CompletableFuture<?> _ = permit
+                .whenComplete((_, _) -> waitingCount.decrementAndGet());
         if (applier.index() >= index) {
             queued.add(permit);
         } else {
@@ -293,7 +293,7 @@ public final class Reads implements GroupPart {
     private void compareLogs() {
         long last = storage.lastIndex();
         if (last > Generations.BOOTSTRAP.index() && storage.firstIndex() > last) {
-            CompletableFuture<?> unusedEnd = read(Consistency.LINEARIZABLE);
+            CompletableFuture<?> _ = read(Consistency.LINEARIZABLE);
         }
     }
 

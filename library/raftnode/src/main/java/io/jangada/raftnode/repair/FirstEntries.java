@@ -85,7 +85,7 @@ public final class FirstEntries {
     /** Explains why this founder still asks, if {@code leader} has other members. A majority of its own list may never answer. */
     public Optional<String> explainWait(long leader) {
         return Optional.ofNullable(otherLists.get(leader))
-                .filter(ignored -> right.state() == VotingRight.State.ASKING)
+                .filter(_ -> right.state() == VotingRight.State.ASKING)
                 .map(other -> describeOther(new TreeSet<>(other.voters())));
     }
 

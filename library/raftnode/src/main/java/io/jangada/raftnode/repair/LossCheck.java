@@ -156,20 +156,20 @@ public final class LossCheck {
 
     private boolean hasLasted(Map<Long, Long> sinceNanos, long peer, long spanNanos) {
         long nowNanos = clock.nanos();
-        return nowNanos - sinceNanos.computeIfAbsent(peer, ignored -> nowNanos) >= spanNanos;
+        return nowNanos - sinceNanos.computeIfAbsent(peer, _ -> nowNanos) >= spanNanos;
     }
 
     private void passToGroups(long peer, ReportAnswer answer) {
-        forEach(answer.promises(), (group, promise) -> {
+        forEach(answer.promises(), (group, _) -> {
             if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
                 spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
             }
         });
-        forEach(answer.promises(), (group, promise) -> group.firstEntries().peerNames(peer,
+        forEach(answer.promises(), (group, _) -> group.firstEntries().peerNames(peer,
                 answer.electorates().get(group.id())));
         if (witnesses.counts(peer, answer)) {
             ReportAnswer proof = witnesses.isExcused(peer) ? withoutPromises(answer) : answer;
-            forEach(answer.promises(), (group, promise) -> {
+            forEach(answer.promises(), (group, _) -> {
                 if (group.votingRight().receiveAnswer(peer, proof)) {
                     recordOlderCopy(group);
                 }
@@ -182,7 +182,7 @@ public final class LossCheck {
     /* Those promises belong to the excused run. */
     private static ReportAnswer withoutPromises(ReportAnswer answer) {
         Map<Long, EntryId> none = new HashMap<>(answer.promises());
-        none.replaceAll((group, promise) -> EntryId.ZERO);
+        none.replaceAll((_, _) -> EntryId.ZERO);
         return new ReportAnswer(answer.known(), answer.isAlive(), none, answer.strangerIn(),
                 answer.electorates(), answer.bindings(), answer.sender(), answer.usedGroups());
     }

@@ -62,7 +62,7 @@ public final class LossScope {
         lastLoss = hasEverLostData ? Found.EARLIER : Found.NEVER;
         if (hasEverLostData && !isMarked) {
             restoreWithdrawnLosses();
-            file.update(record -> {}, this::setMark);
+            file.update(_ -> {}, this::setMark);
         }
         if (file.mayLackLosses()) {
             coverAllGroups();

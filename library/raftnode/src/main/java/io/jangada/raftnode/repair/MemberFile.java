@@ -83,7 +83,7 @@ public final class MemberFile implements Losses {
                             .orElse(Bytes.EMPTY));
             requireOwner(identity, stored, path);
             return stored.losses.containsKey(group);
-        } catch (MalformedFieldException none) { // A start begins with an empty record too.
+        } catch (MalformedFieldException _) { // A start begins with an empty record too.
             return false;
         }
     }
@@ -99,7 +99,7 @@ public final class MemberFile implements Losses {
     private static MemberRecord read(SlotFile file, WalIdentity identity) {
         try {
             return new MemberRecord(file.content().orElse(Bytes.EMPTY));
-        } catch (MalformedFieldException none) {
+        } catch (MalformedFieldException _) {
             if (file.isDamaged() || file.content().isPresent()) {
                 LOGGER.log(Level.WARNING,
                         "the member record {0} is corrupt; starting with an empty record, and"
@@ -135,7 +135,7 @@ public final class MemberFile implements Losses {
 
     /** Runs {@code then} on the node loop once all earlier changes are durable. */
     public void afterSave(Runnable then) {
-        update(record -> {}, then);
+        update(_ -> {}, then);
     }
 
     /** Writes the waiting changes, ahead of the caller's next write to the log. Blocks; not for the loops. */

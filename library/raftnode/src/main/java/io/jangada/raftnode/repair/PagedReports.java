@@ -198,10 +198,10 @@ public final class PagedReports {
 
     private PageSender sender(long peer) {
         return senders.computeIfAbsent(peer,
-                ignored -> new PageSender(peer, table, own, witnesses));
+                _ -> new PageSender(peer, table, own, witnesses));
     }
 
     private Set<Long> outside(long peer) {
-        return outside.computeIfAbsent(peer, ignored -> new TreeSet<>());
+        return outside.computeIfAbsent(peer, _ -> new TreeSet<>());
     }
 }

@@ -117,7 +117,7 @@ public final class PromiseLedger {
     }
 
     PeerReports of(long peer) {
-        return peers.computeIfAbsent(peer, ignored -> new PeerReports(peer, groups::stream,
+        return peers.computeIfAbsent(peer, _ -> new PeerReports(peer, groups::stream,
                 new MemberRecord.Logs(Run.NONE, Map.of())));
     }
 
@@ -362,7 +362,7 @@ public final class PromiseLedger {
 
     private void saveRemainingLogs() {
         MemberRecord record = file.saved();
-        record.logs.forEach((peer, logs) -> usesLogsFile = usesLogsFile
+        record.logs.forEach((peer, _) -> usesLogsFile = usesLogsFile
                 || of(peer).settled().size() > MemberRecord.LOGS_MAX / record.logs.size());
         if (usesLogsFile) {
             fileWork

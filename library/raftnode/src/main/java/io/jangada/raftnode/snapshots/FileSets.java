@@ -118,7 +118,7 @@ public final class FileSets {
     private static void deleteTree(Disk disk, Path directory) throws IOException {
         if (disk instanceof FileDisk && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isWritable(directory)) {
-            var unusedSuccess = directory.toFile().setWritable(true); // An application may have made it read-only.
+            var _ = directory.toFile().setWritable(true); // An application may have made it read-only.
         }
         for (String name : disk.listDirectories(directory)) {
             deleteTree(disk, directory.resolve(name));
@@ -178,7 +178,7 @@ public final class FileSets {
                 if (isOwn(manifest) && manifest.at().last().equals(id)) {
                     for (Manifest.Item file : manifest.files()) {
                         if (!file.isDirectory()) {
-                            file.verify(checksum(directory.resolve(file.name()), ignored -> {}));
+                            file.verify(checksum(directory.resolve(file.name()), _ -> {}));
                         }
                     }
                     return Optional.of(new ReceivedFiles(this, directory, manifest));

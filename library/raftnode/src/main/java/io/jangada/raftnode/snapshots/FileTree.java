@@ -37,7 +37,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** Reads or writes a piece of a file. */
     interface Pieces {
-        Pieces DROPPED = (piece, position) -> {};
+        Pieces DROPPED = (_, _) -> {};
 
         void take(ByteBuffer piece, long position) throws IOException;
     }
@@ -65,7 +65,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
             return this;
         }
         Map<String, Manifest.Item> summed = new LinkedHashMap<>();
-        Pieces checkRunning = (piece, position) -> {
+        Pieces checkRunning = (_, _) -> {
             if (isCancelled.getAsBoolean()) {
                 throw new InterruptedIOException(
                         "the snapshot was cancelled, because the group has stopped");
@@ -81,7 +81,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** This tree, as if each name had a file of its own. */
     FileTree withoutLinks() {
-        return forLoad(file -> false);
+        return forLoad(_ -> false);
     }
 
     /** This tree with only the links between names that pass {@code neverChanges}. So a write through one name changes no other. */
@@ -130,7 +130,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
         try {
             disk.link(existing, path(item.name()));
             return true;
-        } catch (IOException | UnsupportedOperationException refused) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false; // The caller makes a copy, which reports a fault of the disk.
         }
     }
@@ -218,7 +218,7 @@ record FileTree(Disk disk, Path state, List<Manifest.Item> items, boolean hasChe
 
     /** Gives the next bytes of {@code in} to {@code target}, as many as {@code item} has. */
     static CRC32C pump(Manifest.Item item, InputStream in, Pieces target) throws IOException {
-        return pump(item, (piece, position) -> {
+        return pump(item, (piece, _) -> {
             if (in.readNBytes(piece.array(), piece.arrayOffset(), piece.limit()) < piece.limit()) {
                 throw item.truncated();
             }

@@ -58,7 +58,7 @@ final class Listing {
                     }
                 }
             }
-        } catch (NoSuchFileException vanished) {
+        } catch (NoSuchFileException _) {
             found.remove(name + "/");
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
@@ -85,7 +85,7 @@ final class Listing {
             }
             items.add(originals
                     .computeIfAbsent(identity(name),
-                            ignored -> new Manifest.Item(name, bytes(name), 0))
+                            _ -> new Manifest.Item(name, bytes(name), 0))
                     .linkedAs(name));
         }
         Manifest.checkCount(items.size());
@@ -150,7 +150,7 @@ final class Listing {
             if (isShared(name) && attributes(name).fileKey() != null) {
                 try {
                     Files.createLink(pins.resolve(Integer.toString(count++)), save.resolve(name));
-                } catch (NoSuchFileException vanished) {
+                } catch (NoSuchFileException _) {
                     // The application's thread no longer needs it.
                 }
             }
@@ -168,7 +168,7 @@ final class Listing {
             }
         });
         SortedMap<String, Found> merged = new TreeMap<>(found);
-        merged.replaceAll((name, file) -> shared.getOrDefault(file.attributes().fileKey(), file));
+        merged.replaceAll((_, file) -> shared.getOrDefault(file.attributes().fileKey(), file));
         return new Listing(merged);
     }
 

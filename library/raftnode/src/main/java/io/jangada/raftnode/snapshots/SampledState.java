@@ -50,7 +50,7 @@ record SampledState(WorkingState<?> working, Listener listener) implements Direc
                     "the future returned by saveAsync did not complete within " + within.toSeconds()
                             + " s",
                     unfinished);
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
                     "interrupted while waiting for the DirectoryState to finish saving");
@@ -79,9 +79,9 @@ record SampledState(WorkingState<?> working, Listener listener) implements Direc
         working.unfinishedCall().ifPresent(call -> {
             try {
                 call.end().get(within.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (ExecutionException | CancellationException | TimeoutException ignored) {
+            } catch (ExecutionException | CancellationException | TimeoutException _) {
                 // The caller does not need the save.
-            } catch (InterruptedException interrupted) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });
@@ -97,7 +97,7 @@ record SampledState(WorkingState<?> working, Listener listener) implements Direc
         Map<String, Integer> hashes = new TreeMap<>();
         for (Manifest.Item item : tree.items()) {
             long[] counts = new long[1 << Byte.SIZE];
-            tree.read(item, (piece, position) -> {
+            tree.read(item, (piece, _) -> {
                 while (piece.hasRemaining()) {
                     counts[Byte.toUnsignedInt(piece.get())]++;
                 }

@@ -106,7 +106,7 @@ final class Save implements StateSnapshot {
         isClosed = true;
         try {
             call.awaitEnd();
-        } catch (InterruptedIOException closing) {
+        } catch (InterruptedIOException _) {
             return; // The application still writes, so the next start deletes the files.
         }
         set.releaseNow();

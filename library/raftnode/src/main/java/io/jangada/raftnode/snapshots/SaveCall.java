@@ -107,7 +107,7 @@ final class SaveCall {
             return Optional.empty();
         } catch (ExecutionException | CancellationException failed) {
             return Optional.of(Objects.requireNonNullElse(failed.getCause(), failed));
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
                     "interrupted while waiting for the DirectoryState to finish saving");

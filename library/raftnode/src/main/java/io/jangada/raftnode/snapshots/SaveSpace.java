@@ -22,11 +22,11 @@ record SaveSpace(long bytes, long copiedBytes, long growthBytes, long unsharedBy
     static SaveSpace of(FileTree tree, Listing now, Predicate<Path> neverChanges) {
         Predicate<String> isCopied = Predicate.not(tree.linkable(neverChanges, now)::contains);
         FileTree loaded = tree.forLoad(neverChanges);
-        return new SaveSpace(tree.bytes(name -> true), loaded.bytes(isCopied),
+        return new SaveSpace(tree.bytes(_ -> true), loaded.bytes(isCopied),
                 loaded.bytes(isCopied.and(now::isShared)),
                 tree.bytes(name -> !now.isShared(name)),
                 tree.items().stream().mapToLong(Manifest.Item::bytes).sum(),
-                loaded.bytes(name -> true) - tree.bytes(name -> true));
+                loaded.bytes(_ -> true) - tree.bytes(_ -> true));
     }
 
     /** The free space for the copies of a successor's load. This save is deleted before that load. */

@@ -365,7 +365,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     public Optional<String> obstacleToSending() {
         return failures.ofState().or(failures::ofCopy)
                 .or(() -> Optional.of("its snapshot is still being written; retry later")
-                        .filter(ignored -> writing));
+                        .filter(_ -> writing));
     }
 
     /** See {@link SaveHealth#obstacleToRecovery}. Any thread. */

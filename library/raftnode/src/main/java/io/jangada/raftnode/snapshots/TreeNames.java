@@ -57,7 +57,7 @@ final class TreeNames {
             throw refusal(name, "file names must not contain backslashes or control characters");
         }
         try {
-            Path unusedPath = Path.of(name);
+            Path _ = Path.of(name);
         } catch (InvalidPathException e) {
             throw refusal(name, "the operating system or its locale does not allow this name: "
                     + e.getReason());

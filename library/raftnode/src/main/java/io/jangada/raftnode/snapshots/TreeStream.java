@@ -58,7 +58,7 @@ public final class TreeStream {
     static void write(FileTree tree, OutputStream out) throws IOException {
         out.write(new Manifest(0, 0, AppliedState.NONE, tree.items(), true).encode().toByteArray());
         for (Manifest.Item item : tree.items()) {
-            tree.read(item, (piece, position) -> out.write(piece.array(), piece.arrayOffset(),
+            tree.read(item, (piece, _) -> out.write(piece.array(), piece.arrayOffset(),
                     piece.limit()));
         }
     }

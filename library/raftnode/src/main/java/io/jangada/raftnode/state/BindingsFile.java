@@ -100,7 +100,7 @@ public final class BindingsFile {
     }
 
     private Table update(long group, UnaryOperator<Table> change) {
-        tables.compute(group, (id, before) -> {
+        tables.compute(group, (_, before) -> {
             Table next = change.apply(before == null ? Table.EMPTY : before);
             return next.equals(Table.EMPTY) ? null : next;
         });

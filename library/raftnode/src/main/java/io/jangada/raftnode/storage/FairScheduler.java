@@ -118,7 +118,7 @@ public final class FairScheduler {
         }
 
         private boolean join(Need need) {
-            lines.computeIfAbsent(need, ignored -> new LinkedHashSet<>()).add(this);
+            lines.computeIfAbsent(need, _ -> new LinkedHashSet<>()).add(this);
             maybeBeginNext();
             return false;
         }
@@ -158,8 +158,8 @@ public final class FairScheduler {
 
     private boolean hasRoom(Need need) {
         return switch (need) {
-            case Apply ignored -> applyingBytes < APPLYING_BYTES_MAX;
-            case Read ignored -> true;
+            case Apply _ -> applyingBytes < APPLYING_BYTES_MAX;
+            case Read _ -> true;
             case Send(long peer) -> !isCongested.test(peer);
         };
     }

@@ -324,7 +324,7 @@ public final class GroupStorage implements Storage {
         if (index >= memory.firstIndex()) {
             try {
                 memory.compact(index);
-            } catch (CompactedException impossible) {
+            } catch (CompactedException _) {
                 throw new InvariantViolation(
                         "cannot evict entry " + index + " from the in-memory log, because it"
                                 + " is already compacted");

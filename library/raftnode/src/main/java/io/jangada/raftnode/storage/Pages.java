@@ -22,7 +22,7 @@ public final class Pages {
     /** The first indexes of the pages to read. The first of them is being read. */
     private final List<Long> wanted = new ArrayList<>();
     private final BooleanSupplier mayRead;
-    private LongConsumer reader = from -> {};
+    private LongConsumer reader = _ -> {};
 
     /** @param mayRead whether it is the group's turn to ask for pages */
     Pages(BooleanSupplier mayRead) {

@@ -374,7 +374,7 @@ public final class WalWriter {
                 wal.append(group, hardState, List.of());
                 forceNeeded = true;
             }
-            case AppendJob(WalClient client, StorageAppend append, long ignored) -> {
+            case AppendJob(WalClient client, StorageAppend append, long _) -> {
                 if (!append.snapshot().isEmpty()) {
                     wal.mark(client.group(), new SnapshotMark(append.snapshot().id(),
                             append.snapshot().confState()));
@@ -399,7 +399,7 @@ public final class WalWriter {
             }
             case CommitJob(WalClient client, HardState hardState) -> {
                 wal.append(client.group(), hardState, List.of());
-                HardState ignored = remember(client, hardState);
+                HardState _ = remember(client, hardState);
             }
         }
     }
@@ -427,13 +427,13 @@ public final class WalWriter {
             switch (job) {
                 case AppendJob(WalClient client, StorageAppend append, long bytes) -> {
                     waitingBytes.addAndGet(-bytes);
-                    written.computeIfAbsent(client, ignored -> new ArrayList<>()).add(append);
+                    written.computeIfAbsent(client, _ -> new ArrayList<>()).add(append);
                 }
-                case MarkJob ignored -> hasMark = true;
-                case ResetJob ignored -> hasMark = true;
-                case BeginJob ignored -> {
+                case MarkJob _ -> hasMark = true;
+                case ResetJob _ -> hasMark = true;
+                case BeginJob _ -> {
                 }
-                case CommitJob ignored -> {
+                case CommitJob _ -> {
                 }
             }
         }

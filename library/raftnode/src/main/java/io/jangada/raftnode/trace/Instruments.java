@@ -58,7 +58,7 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
             return;
         }
         long begunNanos = begin();
-        CompletableFuture<?> unusedEnd = future.thenAccept(result -> {
+        CompletableFuture<?> _ = future.thenAccept(result -> {
             Duration latency = since(begunNanos);
             tell(told -> told.proposalEnded(group, end(result), latency));
         });
@@ -66,9 +66,9 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
 
     private static RaftMetrics.ProposalEnd end(ProposalResult<?> result) {
         return switch (result) {
-            case ProposalResult.Applied<?> ignored -> RaftMetrics.ProposalEnd.APPLIED;
-            case ProposalResult.Refused<?> ignored -> RaftMetrics.ProposalEnd.REFUSED;
-            case ProposalResult.Unknown<?> ignored -> RaftMetrics.ProposalEnd.UNKNOWN;
+            case ProposalResult.Applied<?> _ -> RaftMetrics.ProposalEnd.APPLIED;
+            case ProposalResult.Refused<?> _ -> RaftMetrics.ProposalEnd.REFUSED;
+            case ProposalResult.Unknown<?> _ -> RaftMetrics.ProposalEnd.UNKNOWN;
         };
     }
 

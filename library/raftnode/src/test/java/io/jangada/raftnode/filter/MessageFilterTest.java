@@ -140,7 +140,7 @@ class MessageFilterTest {
     private static String describe(Verdict verdict, Message sent) {
         return switch (verdict) {
             case Verdict.Pass(Message message) -> message.equals(sent) ? "pass" : "pass " + message;
-            case Verdict.Rewrite(Message ignored, Reason reason) -> "rewrite " + reason.label();
+            case Verdict.Rewrite(Message _, Reason reason) -> "rewrite " + reason.label();
             case Verdict.Drop(Reason reason) -> "drop " + reason.label();
         };
     }

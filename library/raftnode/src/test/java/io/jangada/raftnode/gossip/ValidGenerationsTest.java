@@ -128,6 +128,6 @@ class ValidGenerationsTest {
 
     private ValidGenerations open(long member) throws IOException {
         return new ValidGenerations(disk, DIRECTORY, new WalIdentity(7, member), Runnable::run,
-                timer, group -> {});
+                timer, _ -> {});
     }
 }

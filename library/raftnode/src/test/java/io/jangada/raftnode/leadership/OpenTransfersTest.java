@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class OpenTransfersTest {
     private final TestGroup member = new TestGroup();
-    private final Leadership leadership = new Leadership(member.group, event -> true,
+    private final Leadership leadership = new Leadership(member.group, _ -> true,
             member.effects::add, new Sleep(member.group, member.effects::add, member.heartbeats));
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
 

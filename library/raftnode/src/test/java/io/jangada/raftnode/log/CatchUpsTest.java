@@ -26,7 +26,7 @@ final class CatchUpsTest {
         return new CatchUps(
                 GroupConfig.builder(1, GroupStart.NEW, List.of(new Member(1, List.of())))
                         .catchUpEntries(catchUpEntries).build(),
-                loops.clock(), peer -> isReachable);
+                loops.clock(), _ -> isReachable);
     }
 
     private long cutMax(CatchUps catchUps, long to) {

@@ -65,7 +65,7 @@ final class ApplyPoolTest {
     void aFullHeapInARestoreStopsTheHostBeforeTheNextTask() {
         VirtualEventLoops loops = new VirtualEventLoops();
         ApplyPool pool = new ApplyPool(loops, 1, 2, () -> 1, failures::add);
-        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), ignored -> {}, false);
+        ApplyLoop loop = pool.newLoop(() -> !failures.isEmpty(), _ -> {}, false);
         List<String> ran = new ArrayList<>();
         loop.execute(() -> loop.restoreAside(() -> {
             throw new OutOfMemoryError();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InterruptsTest {
     private final ThreadEventLoops loops = new ThreadEventLoops();
-    private final EventLoop loop = loops.loop("test", ignored -> {});
+    private final EventLoop loop = loops.loop("test", _ -> {});
 
     @AfterEach
     void close() {
@@ -73,7 +73,7 @@ class InterruptsTest {
     @Test
     void theHandlerOfAFailedTaskDoesNotInheritTheFlag() {
         var seen = new CompletableFuture<Boolean>();
-        EventLoop failing = loops.loop("failing", ignored -> seen.complete(isInterrupted()));
+        EventLoop failing = loops.loop("failing", _ -> seen.complete(isInterrupted()));
         failing.execute(() -> {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("fails");
@@ -104,7 +104,7 @@ class InterruptsTest {
         List<Command> batch = List.of(new Command(1, 1, Bytes.utf8("a")),
                 new Command(1, 2, Bytes.utf8("b")));
         var seen = CompletableFuture
-                .supplyAsync(() -> new OneByOne<Boolean>().apply(batch, ignored -> {
+                .supplyAsync(() -> new OneByOne<Boolean>().apply(batch, _ -> {
                     boolean before = isInterrupted();
                     Thread.currentThread().interrupt();
                     return before;
@@ -210,24 +210,24 @@ class InterruptsTest {
         CompletableFuture<Integer> done = CompletableFuture.completedFuture(0);
         CompletableFuture<Integer> never = new CompletableFuture<>();
         CompletableFuture<Integer> first = new GuardedFuture<>();
-        Supplier<CompletableFuture<Integer>> passing = () -> first.thenApply(one -> value.get());
-        Supplier<CompletableFuture<Integer>> failing = () -> first.thenApply(one -> {
+        Supplier<CompletableFuture<Integer>> passing = () -> first.thenApply(_ -> value.get());
+        Supplier<CompletableFuture<Integer>> failing = () -> first.thenApply(_ -> {
             stage.run();
             throw new IllegalStateException("fails");
         });
-        List<CompletableFuture<?>> stages = List.of(passing.get().thenApply(one -> value.get()),
-                passing.get().thenAccept(one -> stage.run()), passing.get().thenRun(stage),
-                passing.get().thenCompose(one -> CompletableFuture.completedFuture(value.get())),
-                passing.get().whenComplete((one, failure) -> stage.run()),
-                failing.get().handle((one, failure) -> value.get()),
-                failing.get().exceptionally(failure -> value.get()),
+        List<CompletableFuture<?>> stages = List.of(passing.get().thenApply(_ -> value.get()),
+                passing.get().thenAccept(_ -> stage.run()), passing.get().thenRun(stage),
+                passing.get().thenCompose(_ -> CompletableFuture.completedFuture(value.get())),
+                passing.get().whenComplete((_, _) -> stage.run()),
+                failing.get().handle((_, _) -> value.get()),
+                failing.get().exceptionally(_ -> value.get()),
                 failing.get().exceptionallyCompose(
-                        failure -> CompletableFuture.completedFuture(value.get())),
-                passing.get().thenCombine(done, (one, other) -> value.get()),
-                passing.get().thenAcceptBoth(done, (one, other) -> stage.run()),
+                        _ -> CompletableFuture.completedFuture(value.get())),
+                passing.get().thenCombine(done, (_, _) -> value.get()),
+                passing.get().thenAcceptBoth(done, (_, _) -> stage.run()),
                 passing.get().runAfterBoth(done, stage),
-                passing.get().applyToEither(never, one -> value.get()),
-                passing.get().acceptEither(never, one -> stage.run()),
+                passing.get().applyToEither(never, _ -> value.get()),
+                passing.get().acceptEither(never, _ -> stage.run()),
                 passing.get().runAfterEither(never, stage));
 
         var isLeft = CompletableFuture.supplyAsync(() -> first.complete(1) && isInterrupted(),
@@ -240,7 +240,7 @@ class InterruptsTest {
     @Test
     void aFutureKeepsTheFlagOfAThreadThatIsNotShared() {
         CompletableFuture<Integer> future = new GuardedFuture<>();
-        CompletableFuture<Boolean> seen = future.thenApply(ignored -> isInterrupted());
+        CompletableFuture<Boolean> seen = future.thenApply(_ -> isInterrupted());
         Thread.currentThread().interrupt();
         future.complete(1);
         assertThat(Thread.interrupted()).isTrue();

@@ -215,7 +215,7 @@ class ThreadEventLoopTest {
 
     private static void await(CyclicBarrier barrier) {
         try {
-            int unusedPlace = barrier.await();
+            int _ = barrier.await();
         } catch (InterruptedException | BrokenBarrierException ended) {
             throw new IllegalStateException(ended);
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingProposalsTest {
     private final PendingProposals<ProposalResult<String>> pending = new PendingProposals<>(0, 10,
-            new PendingProposals.CommandEndings<>(), () -> 1, () -> 1, term -> true);
+            new PendingProposals.CommandEndings<>(), () -> 1, () -> 1, _ -> true);
 
     /** A pending proposal with its future. */
     private final class Waiting {

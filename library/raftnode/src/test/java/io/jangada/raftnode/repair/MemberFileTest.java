@@ -45,7 +45,7 @@ class MemberFileTest {
         MemberFile identity = open(1);
         List<String> durable = new ArrayList<>();
 
-        disk.faults((call, path) -> call == DiskCall.WRITE
+        disk.faults((call, _) -> call == DiskCall.WRITE
                 ? Optional.of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
                 : Optional.empty());
         identity.update(record -> record.addRun(12), () -> durable.add("first"));
@@ -83,11 +83,11 @@ class MemberFileTest {
     void recordOfAnEarlierReleaseIsProvisionalIfItHasALoss(long group, boolean hasLoss) {
         FieldWriter out = new FieldWriter().int64(7).int64(1).int64(1);
         out.list(List.of(11L), out::int64);
-        out.map(Map.of(), peer -> {});
+        out.map(Map.of(), _ -> {});
         out.map(hasLoss ? Map.of(1L, false) : Map.<Long, Boolean>of(),
                 wasVoter -> out.int64(0).flag(wasVoter));
         out.list(List.of(new Run(9, 1)), run -> run.write(out.int64(group)));
-        out.map(Map.of(), logs -> {});
+        out.map(Map.of(), _ -> {});
 
         assertThat(new MemberRecord(out.toBytes()).isProvisional).isEqualTo(hasLoss);
     }

@@ -52,7 +52,7 @@ class VotingRightTest {
         return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false),
                 () -> membership, events::add, LogLevels.UNCHANGED, losses, bindings,
                 _ -> true, doubting::contains,
-                group -> losses.coversAllGroups);
+                _ -> losses.coversAllGroups);
     }
 
     private static ReportAnswer answer(EntryId promise) {
@@ -321,7 +321,7 @@ class VotingRightTest {
     @Test
     void aMemberIsSparedOnlyWhereTheOthersGoOn() {
         ConfState three = ConfState.ofVoters(List.of(1L, 2L, 3L));
-        assertThat(Rejoin.canSpare(2, three, id -> true)).isTrue();
+        assertThat(Rejoin.canSpare(2, three, _ -> true)).isTrue();
         assertThat(Rejoin.canSpare(2, three, id -> id == 1)).isFalse();
         assertThat(Rejoin.canSpare(2, ConfState.ofVoters(List.of(1L, 2L)), id -> id == 1))
                 .isTrue();

@@ -50,7 +50,7 @@ class FilesReceiverTest {
 
         disk.restart(Tear.LOSE_ALL);
         assertThat(disk.list(directory)).containsExactly("000007.log", "MANIFEST-000005", "z");
-        assertThat(sets.checksum(directory.resolve("MANIFEST-000005"), ignored -> {}).getValue())
+        assertThat(sets.checksum(directory.resolve("MANIFEST-000005"), _ -> {}).getValue())
                 .isEqualTo(0xe3069283L);
     }
 

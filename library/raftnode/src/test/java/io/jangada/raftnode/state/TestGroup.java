@@ -47,15 +47,15 @@ public final class TestGroup implements CoreView {
                 .asyncStorageWrites(true).build());
         Network network = new LoopbackHub().join(1, Runnable::run);
         Peers peers = new Peers(1, network, new AddressBook(1, network,
-                AddressFile.ofHost(new MemoryDisk(), Path.of("/peers")), task -> {}),
+                AddressFile.ofHost(new MemoryDisk(), Path.of("/peers")), _ -> {}),
                 loops.clock());
         heartbeats = new Heartbeats(peers, nodeLoop, new GroupClock(loops.clock()), 1,
-                (peer, id) -> {});
+                (_, _) -> {});
         group = new Group(
                 GroupConfig.builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build(),
                 1, this, new AppliedState(new EntryId(1, 1), voters),
-                new PeerHealth(1, peers, heartbeats, peer -> true), entry -> entry, loops.clock(),
-                (level, event, id) -> Level.TRACE, effects::add);
+                new PeerHealth(1, peers, heartbeats, _ -> true), entry -> entry, loops.clock(),
+                (_, _, _) -> Level.TRACE, effects::add);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class GroupStorageTest {
         throw new AssertionError(thrown);
     });
     private final FairScheduler turns = new FairScheduler(nodeLoop, loops.background(),
-            peer -> false);
+            _ -> false);
     private final LogMemory memory = new LogMemory(HOST_BYTES);
     private final List<GroupStorage> logs = Stream
             .generate(() -> new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0), 64 << 20,
@@ -126,7 +126,7 @@ final class GroupStorageTest {
             log.unloadTo(1);
             Runnable wake = () -> nodeLoop.execute(() -> maybeApply(log));
             log.flow().wakeWith(wake);
-            log.pages().readWith(from -> log.flow().read(() -> nodeLoop.execute(() -> {
+            log.pages().readWith(_ -> log.flow().read(() -> nodeLoop.execute(() -> {
                 readCount++;
                 log.pages().loaded(FIRST);
                 wake.run();

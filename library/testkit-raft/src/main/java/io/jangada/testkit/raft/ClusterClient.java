@@ -82,7 +82,7 @@ public final class ClusterClient<R> {
             if (sent == null && session != null) {
                 sent = session.call(command, version);
             }
-            CompletableFuture<?> unusedEnd = sent != null
+            CompletableFuture<?> _ = sent != null
                     ? sent.propose(node).thenAccept(this::answered)
                     : Session.open(node, () -> Instant.EPOCH.plusNanos(clock.wallNanos()))
                             .thenAccept(this::opened);
@@ -97,7 +97,7 @@ public final class ClusterClient<R> {
                 }
                 case SessionOpening.Refused<R>(DropReason reason, boolean retry, long leader) ->
                     answered(new SessionResult.Refused<>(reason, retry, leader));
-                case SessionOpening.Unknown<R> ignored -> answered(last);
+                case SessionOpening.Unknown<R> _ -> answered(last);
             }
         }
 

@@ -74,7 +74,7 @@ public final class RaftCluster<R, S> implements AutoCloseable {
      */
     public static <R, S> RaftCluster<R, S> start(int count, long seed, Supplier<S> states,
             Function<S, StateMachine<R>> machines, UnaryOperator<GroupConfig.Builder> options) {
-        return startEach(count, seed, ignored -> states.get(), machines, options);
+        return startEach(count, seed, _ -> states.get(), machines, options);
     }
 
     /** Like {@link #start(int, long, Supplier, Function)}, but {@code states} gets the ID of the member that starts, as for its own storage. */

@@ -104,7 +104,7 @@ final class ResultText {
                 accessor.trySetAccessible();
                 components.add(accessor.invoke(value));
             }
-        } catch (ReflectiveOperationException inClosedModule) {
+        } catch (ReflectiveOperationException _) {
             return withoutIdentity(value);
         }
         return value.getClass().getSimpleName() + parts(components.stream());

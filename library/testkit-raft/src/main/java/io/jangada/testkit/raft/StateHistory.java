@@ -83,7 +83,7 @@ final class StateHistory {
                 state.writeTo(counted);
                 bytes += counted.size();
             }));
-        } catch (IOException | RuntimeException unwritable) { // A test may leave snapshots out, or make them fail.
+        } catch (IOException | RuntimeException _) { // A test may leave snapshots out, or make them fail.
             return OptionalLong.empty();
         }
     }

@@ -78,7 +78,7 @@ final class VirtualGroup<R, S> {
     void end(long member) {
         Running<R, S> gone = running.remove(member);
         if (gone != null) {
-            CompletableFuture<?> unusedEnd = gone.node().stop();
+            CompletableFuture<?> _ = gone.node().stop();
             gone.saves().end().ifPresent(mistakes::add);
             maybeClose(gone);
         }

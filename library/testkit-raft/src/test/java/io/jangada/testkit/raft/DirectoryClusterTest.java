@@ -45,7 +45,7 @@ class DirectoryClusterTest {
                 DirectoryStateMachine::new, group -> group.snapshotCount(2).catchUpEntries(0))) {
             for (int round = 0; round < 6; round++) {
                 long crashed = sums.leader();
-                var unusedSave = sums.node(crashed).takeSnapshot();
+                var _ = sums.node(crashed).takeSnapshot();
                 sums.runFor(Duration.ofMillis(round));
                 sums.crash(crashed);
                 assertThat(sums.propose(Bytes.EMPTY)).isInstanceOf(ProposalResult.Applied.class);

@@ -145,8 +145,8 @@ class GroupSavesTest {
             cluster.runFor(Duration.ofSeconds(3));
         };
 
-        test(member -> new Names(), atEnd);
-        assertThatThrownBy(() -> test(member -> new Forgetful(), atEnd))
+        test(_ -> new Names(), atEnd);
+        assertThatThrownBy(() -> test(_ -> new Forgetful(), atEnd))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("into a new instance")
                 .hasMessageContaining("returns false instead of true");
@@ -209,7 +209,7 @@ class GroupSavesTest {
     void snapshotOfTheTestCountsAsASave() {
         AtomicBoolean isBroken = new AtomicBoolean(true);
 
-        assertDoesNotThrow(() -> test(member -> new Names() {
+        assertDoesNotThrow(() -> test(_ -> new Names() {
             @Override
             public void save(Path directory) throws IOException {
                 if (isBroken.get()) {
@@ -232,14 +232,14 @@ class GroupSavesTest {
             public Boolean apply(Bytes command) {
                 return !super.apply(command);
             }
-        }, cluster -> {});
+        }, _ -> {});
 
         assertThat(created).hasSizeGreaterThan(3);
     }
 
     @Test
     void stateThatSavesOnlyWhileEmptyFailsTheTest() {
-        assertThatThrownBy(() -> test(member -> new Names() {
+        assertThatThrownBy(() -> test(_ -> new Names() {
             @Override
             public void save(Path directory) throws IOException {
                 if (!names.isEmpty()) {
@@ -247,7 +247,7 @@ class GroupSavesTest {
                 }
                 super.save(directory);
             }
-        }, cluster -> {})).hasMessageContaining("no save has succeeded since the first command");
+        }, _ -> {})).hasMessageContaining("no save has succeeded since the first command");
     }
 
     @Test
@@ -258,7 +258,7 @@ class GroupSavesTest {
             counters.add(new Sum());
             return counters.get(counters.size() - 1);
         }, DirectoryStateMachine::new)) {
-            IntStream.range(0, 20).forEach(i -> cluster.propose(Bytes.utf8("count")));
+            IntStream.range(0, 20).forEach(_ -> cluster.propose(Bytes.utf8("count")));
             cluster.runFor(Duration.ofSeconds(1));
         }
 
@@ -267,13 +267,13 @@ class GroupSavesTest {
 
     @Test
     void stateThatNeverSavesFailsTheTest() {
-        LongFunction<Names> throwing = member -> new Names() {
+        LongFunction<Names> throwing = _ -> new Names() {
             @Override
             public void save(Path directory) throws IOException {
                 throw new IOException("not written yet");
             }
         };
-        LongFunction<Names> failingLater = member -> new Names() {
+        LongFunction<Names> failingLater = _ -> new Names() {
             @Override
             public Future<?> saveAsync(Path directory) {
                 return CompletableFuture.failedFuture(new IOException("not written yet"));
@@ -281,7 +281,7 @@ class GroupSavesTest {
         };
 
         for (LongFunction<Names> states : List.of(throwing, failingLater)) {
-            assertThatThrownBy(() -> test(states, cluster -> {}))
+            assertThatThrownBy(() -> test(states, _ -> {}))
                     .hasMessageContaining("no save has succeeded")
                     .hasMessageContaining("not written yet");
             test(states, RaftCluster::stopCheckingSaves);
@@ -304,7 +304,7 @@ class GroupSavesTest {
 
     @Test
     void newInstancesGetTheirOwnLocks() {
-        assertThatThrownBy(() -> test(Locking::new, cluster -> {}))
+        assertThatThrownBy(() -> test(Locking::new, _ -> {}))
                 .hasMessageContaining("into a new instance, the command");
         locks.clear();
 
@@ -330,7 +330,7 @@ class GroupSavesTest {
     void stoppedMembersKeepTheirStates() {
         Map<Long, Names> byId = new HashMap<>();
 
-        test(member -> byId.compute(member, (id, old) -> new Names()), cluster -> {
+        test(member -> byId.compute(member, (_, _) -> new Names()), cluster -> {
             cluster.runFor(Duration.ofSeconds(1));
             LongStream.rangeClosed(1, 3).forEach(cluster::stop);
         });
@@ -340,11 +340,11 @@ class GroupSavesTest {
 
     @Test
     void statesAreClosedOnceAndOnlyOnRequest() {
-        test(member -> new Names(), cluster -> cluster.crash(1));
+        test(_ -> new Names(), cluster -> cluster.crash(1));
         assertThat(created).hasSizeGreaterThan(3).allMatch(state -> state.closeCount == 0);
         created.clear();
 
-        test(member -> new Names(), cluster -> {
+        test(_ -> new Names(), cluster -> {
             cluster.closeStates();
             cluster.crash(1);
             assertThat(created).extracting(state -> state.closeCount).containsExactly(1, 0, 0);
@@ -365,12 +365,12 @@ class GroupSavesTest {
 
     @Test
     void factoryMayChangeItsVersion() {
-        test(member -> created.size() < 3 ? new Names() : new Names() {
+        test(_ -> created.size() < 3 ? new Names() : new Names() {
             @Override
             public Boolean apply(Bytes command) {
                 return !super.apply(command);
             }
-        }, cluster -> {});
+        }, _ -> {});
 
         assertThat(created).hasSizeGreaterThan(3);
     }

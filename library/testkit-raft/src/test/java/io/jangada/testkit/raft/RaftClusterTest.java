@@ -340,7 +340,7 @@ class RaftClusterTest {
 
     @Test
     void clientGetsEachCallAppliedOnceThroughCrashes() {
-        try (var counters = RaftCluster.startEach(3, 1, member -> new Counter(),
+        try (var counters = RaftCluster.startEach(3, 1, _ -> new Counter(),
                 state -> new SessionStateMachine<>(new MemoryStateMachine<>(state), state,
                         SessionLimits.DEFAULT))) {
             ClusterClient<Long> client = ClusterClient.of(counters);

@@ -53,7 +53,7 @@ class SaveChecksTest {
 
     @Test
     void correctStateHasItsDataAfterTheChecks() throws IOException {
-        assertThat(count("none", cluster -> {}).read()).isEqualTo(3);
+        assertThat(count("none", _ -> {}).read()).isEqualTo(3);
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface DiskFaults {
     /** No call fails. */
-    DiskFaults NONE = (call, path) -> Optional.empty();
+    DiskFaults NONE = (_, _) -> Optional.empty();
 
     /**
      * Called on the calling thread, which it may delay. If it never returns, the call hangs.

@@ -86,7 +86,7 @@ public final class FileDisk implements Disk {
             if (!owners.equals(present)) {
                 Files.setPosixFilePermissions(path, owners);
             }
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             // A link without a target. Opening it reports the problem.
         } catch (IOException refused) {
             LOGGER.log(Level.WARNING,
@@ -111,7 +111,7 @@ public final class FileDisk implements Disk {
     private static List<String> names(Path directory, Predicate<Path> isWanted) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             return paths.filter(isWanted).map(FileDisk::name).sorted().toList();
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             return List.of();
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
@@ -127,7 +127,7 @@ public final class FileDisk implements Disk {
         try {
             Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return true;
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }

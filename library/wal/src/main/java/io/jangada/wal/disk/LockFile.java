@@ -68,7 +68,7 @@ final class LockFile implements DirectoryLock {
         boolean mayClose = true;
         try {
             lock = channel.tryLock();
-        } catch (OverlappingFileLockException inThisProcess) {
+        } catch (OverlappingFileLockException _) {
             // Code in another class loader has locked the file, and closing it here would release
             // that lock.
             mayClose = false;

@@ -167,7 +167,7 @@ final class MemoryNames {
             UnaryOperator<MemoryNode> made) {
         MemoryNames copy = new MemoryNames();
         copy.names.putAll(files); // This copies one sorted map to another without comparing paths.
-        copy.names.replaceAll((path, file) -> made.apply(file));
+        copy.names.replaceAll((_, file) -> made.apply(file));
         copy.durableNames.putAll(copy.names);
         return copy;
     }

@@ -31,7 +31,7 @@ final class SystemTexts {
     static Optional<String> of(int number) {
         try {
             return Optional.of(strerror(number));
-        } catch (Throwable unknown) { // The caller can work without the text, whatever the failure.
+        } catch (Throwable _) { // The caller can work without the text, whatever the failure.
             return Optional.empty();
         }
     }
@@ -46,7 +46,7 @@ final class SystemTexts {
             } catch (IOException full) {
                 return Optional.ofNullable(full.getMessage());
             }
-        } catch (IOException missing) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

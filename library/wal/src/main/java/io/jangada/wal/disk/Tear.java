@@ -11,10 +11,10 @@ import java.util.random.RandomGenerator;
 @FunctionalInterface
 public interface Tear {
     /** No unforced change survives. */
-    Tear LOSE_ALL = nth -> false;
+    Tear LOSE_ALL = _ -> false;
 
     /** All changes survive, as if only the process had ended. */
-    Tear KEEP_ALL = nth -> true;
+    Tear KEEP_ALL = _ -> true;
 
     /** The first, third, … survive. */
     Tear KEEP_EVEN = nth -> nth % 2 == 0;
@@ -33,6 +33,6 @@ public interface Tear {
 
     /** Decides randomly for each change. */
     static Tear random(RandomGenerator random) {
-        return nth -> random.nextBoolean();
+        return _ -> random.nextBoolean();
     }
 }

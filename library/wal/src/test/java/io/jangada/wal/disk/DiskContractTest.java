@@ -134,7 +134,7 @@ class DiskContractTest {
         try (open) {
             disk.rename(from, to);
             return true;
-        } catch (AccessDeniedException ignored) {
+        } catch (AccessDeniedException _) {
             disk.rename(from, to); // The file is closed now.
             return false;
         }
@@ -149,7 +149,7 @@ class DiskContractTest {
     private static void simulate(Disk disk, DiskError error) {
         if (disk instanceof MemoryDisk simulated) {
             simulated.faults(
-                    (call, path) -> Optional.of(new DiskFault(error, DiskFault.Done.NOTHING)));
+                    (_, _) -> Optional.of(new DiskFault(error, DiskFault.Done.NOTHING)));
         }
     }
 

@@ -81,7 +81,7 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until all three hosts vote in each group. */
     void awaitVoters() throws IOException, InterruptedException {
-        List<BitSet> unusedGroups = await(Question.VOTES, BitSet::and, "had three voters");
+        List<BitSet> _ = await(Question.VOTES, BitSet::and, "had three voters");
     }
 
     private List<BitSet> await(Question question, BiConsumer<BitSet, BitSet> merge, String goal)

@@ -90,7 +90,7 @@ final class HostProcess {
             return Files.readString(thread.resolve("comm")).contains("CompilerThre")
                     ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
                     : 0;
-        } catch (IOException ended) {
+        } catch (IOException _) {
             return 0;
         }
     }
@@ -105,7 +105,7 @@ final class HostProcess {
             return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
                     .filter(line -> line.startsWith(name))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
-        } catch (NoSuchFileException ended) {
+        } catch (NoSuchFileException _) {
             return 0;
         }
     }

@@ -39,8 +39,8 @@ final class JangadaHost implements Host {
                 GroupConfig.builder(group, GroupStart.NEW, members).build(),
                 new MemoryStateMachine<>(new JangadaCount()));
         return new Group(() -> leads(node.status()), () -> votes(node.status()), completion -> {
-            CompletableFuture<?> unusedEnd = node.propose(PAYLOAD).whenComplete(
-                    (result, failure) -> completion
+            CompletableFuture<?> _ = node.propose(PAYLOAD).whenComplete(
+                    (result, _) -> completion
                             .completed(result instanceof ProposalResult.Applied));
         });
     }

@@ -39,7 +39,7 @@ final class RatisHost implements Host {
                 .toList();
         server = RaftServer.newBuilder()
                 .setServerId(peers.get(place.number() - 1).getId())
-                .setStateMachineRegistry(group -> new RatisCount())
+                .setStateMachineRegistry(_ -> new RatisCount())
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties(place))
                 .build();

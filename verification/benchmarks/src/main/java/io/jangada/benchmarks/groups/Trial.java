@@ -152,7 +152,7 @@ final class Trial {
     private void settle(Cluster cluster) throws IOException, InterruptedException {
         cluster.awaitVoters();
         for (int second = 0; second < settings.settleSeconds; second++) {
-            Window unusedWarmUp = Window.measure(cluster, WINDOW);
+            Window _ = Window.measure(cluster, WINDOW);
         }
     }
 

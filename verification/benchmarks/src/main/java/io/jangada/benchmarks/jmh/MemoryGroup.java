@@ -34,7 +34,7 @@ final class MemoryGroup {
     }
 
     private void deliver(Message message) {
-        var ignored = members.get((int) message.to() - 1).node().step(message);
+        var _ = members.get((int) message.to() - 1).node().step(message);
     }
 
     /**

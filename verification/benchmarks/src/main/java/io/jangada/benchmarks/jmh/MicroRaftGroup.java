@@ -48,7 +48,7 @@ final class MicroRaftGroup {
 
         @Override
         public void schedule(Runnable task, long delay, TimeUnit unit) {
-            var ignored = thread.schedule(task, delay, unit);
+            var _ = thread.schedule(task, delay, unit);
         }
     }
 

@@ -46,7 +46,7 @@ public class StepBenchmark {
     private long leaderIndex;
 
     private static MemoryMember newMember(long id) {
-        return new MemoryMember(id, VOTERS, message -> {});
+        return new MemoryMember(id, VOTERS, _ -> {});
     }
 
     /** Member 2 hears the leader 1. Member 1 is elected with the vote of member 2. */

@@ -84,7 +84,7 @@ final class AlternatingGets {
                 if (!side.members.limits().isInForce()) {
                     side.members.cacheStore(); // Some kernels evict idle pages although RAM is free.
                 }
-                runs.computeIfAbsent(side.server, ignored -> new ArrayList<>())
+                runs.computeIfAbsent(side.server, _ -> new ArrayList<>())
                         .add(measure(side, name));
             }
         }

@@ -33,7 +33,7 @@ final class Calls implements AutoCloseable {
 
     /** Checks a response, on the event loop. */
     interface Check {
-        Check NONE = ignored -> {};
+        Check NONE = _ -> {};
 
         void accept(ByteBuffer response) throws IOException;
     }

@@ -79,7 +79,7 @@ final class Members implements AutoCloseable {
         while (isRunning(member) && System.nanoTime() - beginNanos < PATIENCE.toNanos()) {
             try {
                 return Calls.open(loops.next(), clientPort(member), tls);
-            } catch (IOException notYet) {
+            } catch (IOException _) {
                 Thread.sleep(PAUSE);
             }
         }

@@ -109,7 +109,7 @@ final class Meter {
     private static String read(long pid, String file) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(pid), file));
-        } catch (IOException exited) {
+        } catch (IOException _) {
             return "";
         }
     }

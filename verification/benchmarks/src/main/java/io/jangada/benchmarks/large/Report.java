@@ -43,7 +43,7 @@ final class Report {
     }
 
     void add(String row, String cell) {
-        rows.computeIfAbsent(row, ignored -> new HashMap<>()).put(server, cell);
+        rows.computeIfAbsent(row, _ -> new HashMap<>()).put(server, cell);
         say("  " + row + ": " + cell);
     }
 

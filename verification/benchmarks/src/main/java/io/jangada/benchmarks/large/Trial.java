@@ -135,7 +135,7 @@ final class Trial {
             count.set(first
                     .load(PAGE_CLIENTS,
                             Stream.generate(next).limit(options.requestCount / REQUESTS_PER_PAGE)
-                                    .takeWhile(ignored -> System.nanoTime()
+                                    .takeWhile(_ -> System.nanoTime()
                                             - beginNanos < PAGES_TIME_MAX.toNanos())
                                     .iterator())
                     .count());

@@ -36,10 +36,10 @@ public final class RatisProposer implements Proposer {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            CompletableFuture<?> unusedEnd = leader.submitClientRequestAsync(request)
+            CompletableFuture<?> _ = leader.submitClientRequestAsync(request)
                     .whenComplete((reply, failure) -> completion
                             .completed(failure == null && reply.isSuccess()));
-        } catch (IOException refused) {
+        } catch (IOException _) {
             completion.completed(false);
         }
     }

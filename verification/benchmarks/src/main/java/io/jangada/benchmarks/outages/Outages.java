@@ -114,7 +114,7 @@ public final class Outages implements Callable<Integer> {
             long beginNanos = System.nanoTime();
             switch (fault) {
                 case KILL -> cluster.kill(leader);
-                case DROP -> cluster.dropAt(member -> true, LOSSY);
+                case DROP -> cluster.dropAt(_ -> true, LOSSY);
                 case DROP_AT_PORT -> cluster.dropAt(member -> member == leader, LOSSY);
             }
             Thread.sleep(AFTER);

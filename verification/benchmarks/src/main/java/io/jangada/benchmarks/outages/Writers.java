@@ -29,7 +29,7 @@ final class Writers implements AutoCloseable {
                 }
                 Thread.sleep(PAUSE);
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             // The run is over.
         }
     }

@@ -35,7 +35,7 @@ final class AeronClient implements Agent {
         this.payload = new UnsafeBuffer(payload);
         this.resting = resting;
         cluster = AeronCluster.connect(context.egressListener(
-                (session, timestamp, buffer, offset, length, header) -> takeOldest()
+                (_, _, _, _, _, _) -> takeOldest()
                         .completed(true)));
     }
 

@@ -40,7 +40,7 @@ final class ClientThread implements ReplicatedGroup {
                 taken.forEach(group::propose);
                 taken.clear();
             }
-        } catch (InterruptedException closed) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

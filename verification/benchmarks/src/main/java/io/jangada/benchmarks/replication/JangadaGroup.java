@@ -66,8 +66,8 @@ final class JangadaGroup implements ReplicatedGroup {
 
     @Override
     public void propose(Completion completion) {
-        CompletableFuture<?> unusedEnd = members.getFirst().node().propose(payload)
-                .whenComplete((result, failure) -> completion
+        CompletableFuture<?> _ = members.getFirst().node().propose(payload)
+                .whenComplete((result, _) -> completion
                         .completed(result instanceof ProposalResult.Applied));
     }
 

@@ -79,7 +79,7 @@ final class RatisGroup implements ReplicatedGroup {
     private static boolean leads(RaftServer server, RaftGroupId groupId) {
         try {
             return server.getDivision(groupId).getInfo().isLeaderReady();
-        } catch (IOException notYet) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -131,7 +131,7 @@ final class SystemRun {
         TimeUnit.SECONDS.sleep(windows.warmUpSeconds());
         Usage before = Usage.now();
         long completedBefore = loop.completed();
-        Histogram unusedWarmUp = loop.latencyNanos();
+        Histogram _ = loop.latencyNanos();
         TimeUnit.SECONDS.sleep(windows.seconds());
         Histogram latencyNanos = loop.latencyNanos();
         long count = loop.completed() - completedBefore;

@@ -16,8 +16,8 @@ final class Table {
     private final Map<Point, Map<String, List<Figures>>> rounds = new TreeMap<>();
 
     void add(String system, Point point, Figures figures) {
-        rounds.computeIfAbsent(point, ignored -> new LinkedHashMap<>())
-                .computeIfAbsent(system, ignored -> new ArrayList<>())
+        rounds.computeIfAbsent(point, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(system, _ -> new ArrayList<>())
                 .add(figures);
     }
 

@@ -61,7 +61,7 @@ public final class Client {
         try {
             return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()))
                     .filter(response -> response.statusCode() == 200).map(HttpResponse::body);
-        } catch (IOException failed) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -33,7 +33,7 @@ public final class Cluster implements AutoCloseable {
     private final Map<Integer, Process> processes = new TreeMap<>();
     private final List<TcpProxy> relays = new ArrayList<>();
     /** Written by the main thread, read by the relays. */
-    private volatile IntPredicate isLossy = member -> false;
+    private volatile IntPredicate isLossy = _ -> false;
     private final int valueBytes;
     private List<Client> clients = List.of();
     private @Nullable Certificates tls;
@@ -91,7 +91,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private TcpProxy relay(int member) throws IOException {
-        TcpProxy.Filter filter = (piece, count) -> !isLossy.test(member)
+        TcpProxy.Filter filter = (_, _) -> !isLossy.test(member)
                 || ThreadLocalRandom.current().nextBoolean();
         return new TcpProxy(relayPort(member), peerPort(member),
                 connection -> connection.forward(PIECE_BYTES_MAX, filter, filter));
@@ -104,7 +104,7 @@ public final class Cluster implements AutoCloseable {
     public void dropAt(IntPredicate chosen, Duration span) throws InterruptedException {
         isLossy = chosen;
         Thread.sleep(span);
-        isLossy = member -> false;
+        isLossy = _ -> false;
     }
 
     /** Starts the members that do not run, and waits until each takes writes. After a crash, all start without data. */

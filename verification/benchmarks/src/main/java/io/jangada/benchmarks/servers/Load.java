@@ -157,7 +157,7 @@ final class Load implements AutoCloseable {
     /** Sends no more requests, and waits for their answers and events. */
     private Tally stop() throws InterruptedException {
         loop.execute(() -> isStopped = true);
-        boolean ignored = await(() -> missing() == 0);
+        boolean _ = await(() -> missing() == 0);
         return loop.submit(() -> new Tally(latencyMicros.copy(), errors + missing(),
                 (System.nanoTime() - beginNanos) / 1e9)).sync().getNow();
     }

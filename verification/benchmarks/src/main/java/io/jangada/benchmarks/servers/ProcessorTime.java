@@ -53,7 +53,7 @@ public record ProcessorTime(long micros, Map<String, OfThread> threads) {
                     kind(Files.readString(task.resolve("comm")).strip()),
                     Long.parseLong(Files.readString(task.resolve("schedstat")).split(" ", 2)[0])
                             / 1_000));
-        } catch (IOException ended) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -69,7 +69,7 @@ public record ProcessorTime(long micros, Map<String, OfThread> threads) {
     public ProcessorTime since(ProcessorTime before) {
         Map<String, OfThread> spent = new HashMap<>(threads);
         before.threads.forEach((id, then) -> spent.computeIfPresent(id,
-                (ignored, now) -> new OfThread(now.pid, now.kind, now.micros - then.micros)));
+                (_, now) -> new OfThread(now.pid, now.kind, now.micros - then.micros)));
         long coarse = micros - before.micros;
         long exact = spent.values().stream().mapToLong(OfThread::micros).sum();
         boolean hasAllThreads = threads.keySet().containsAll(before.threads.keySet())

@@ -62,7 +62,7 @@ final class Results {
         progress.println(line);
         Files.writeString(options.jsonFile, line + "\n", StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
-        runs.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
+        runs.computeIfAbsent(row, _ -> new ArrayList<>()).add(sample);
     }
 
     /** The requests that have failed in all measured runs. */
@@ -72,7 +72,7 @@ final class Results {
     }
 
     void addWarmUp(Row row, Sample sample) {
-        warmUps.computeIfAbsent(row, ignored -> new ArrayList<>()).add(sample);
+        warmUps.computeIfAbsent(row, _ -> new ArrayList<>()).add(sample);
     }
 
     /** Adds {@code row} to the table of the {@link Projection}. Its load must saturate the machine. */

@@ -98,7 +98,7 @@ final class Dependencies {
     }
 
     private void noteWrite(int node, Bytes key, long revision) {
-        writers.computeIfAbsent(key, ignored -> new TreeMap<>()).put(revision, node);
+        writers.computeIfAbsent(key, _ -> new TreeMap<>()).put(revision, node);
     }
 
     private void connectWriters(NavigableMap<Long, Integer> versions) {

@@ -16,17 +16,17 @@ public final class Effects {
      */
     public static boolean madeRevision(Response response) {
         return switch (response) {
-            case Response.Put ignored -> true;
+            case Response.Put _ -> true;
             case Response.DeleteRange delete -> delete.deleted() > 0;
             case Response.Txn txn -> anyMadeRevision(txn.responses());
-            case Response.Range ignored -> false;
-            case Response.Compact ignored -> false;
-            case Response.LeaseGrant ignored -> false;
+            case Response.Range _ -> false;
+            case Response.Compact _ -> false;
+            case Response.LeaseGrant _ -> false;
             // The response does not say whether the lease had keys.
-            case Response.LeaseRevoke ignored -> false;
-            case Response.LeaseKeepAlive ignored -> false;
-            case Response.Refused ignored -> false;
-            case Response.Unknown ignored -> false;
+            case Response.LeaseRevoke _ -> false;
+            case Response.LeaseKeepAlive _ -> false;
+            case Response.Refused _ -> false;
+            case Response.Unknown _ -> false;
         };
     }
 
@@ -42,14 +42,14 @@ public final class Effects {
     /** Whether the request can change keys. */
     public static boolean mayChange(Request request) {
         return switch (request) {
-            case Request.Put ignored -> true;
-            case Request.DeleteRange ignored -> true;
-            case Request.LeaseRevoke ignored -> true;
+            case Request.Put _ -> true;
+            case Request.DeleteRange _ -> true;
+            case Request.LeaseRevoke _ -> true;
             case Request.Txn txn -> anyMayChange(txn.success()) || anyMayChange(txn.failure());
-            case Request.Range ignored -> false;
-            case Request.Compact ignored -> false;
-            case Request.LeaseGrant ignored -> false;
-            case Request.LeaseKeepAlive ignored -> false;
+            case Request.Range _ -> false;
+            case Request.Compact _ -> false;
+            case Request.LeaseGrant _ -> false;
+            case Request.LeaseKeepAlive _ -> false;
         };
     }
 
@@ -66,12 +66,12 @@ public final class Effects {
             case Request.Range range -> range.consistency() == Request.Consistency.LINEARIZABLE;
             case Request.Txn txn -> mayChange(txn) || !readsOnlySerializably(txn);
             // Its header has the revision of the member that answers, which may lag behind.
-            case Request.LeaseKeepAlive ignored -> false;
-            case Request.Put ignored -> true;
-            case Request.DeleteRange ignored -> true;
-            case Request.Compact ignored -> true;
-            case Request.LeaseGrant ignored -> true;
-            case Request.LeaseRevoke ignored -> true;
+            case Request.LeaseKeepAlive _ -> false;
+            case Request.Put _ -> true;
+            case Request.DeleteRange _ -> true;
+            case Request.Compact _ -> true;
+            case Request.LeaseGrant _ -> true;
+            case Request.LeaseRevoke _ -> true;
         };
     }
 

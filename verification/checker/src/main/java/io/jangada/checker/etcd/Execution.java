@@ -53,9 +53,9 @@ public final class Execution {
                 execution.events.addAll(keys.revoke(revoke.lease(), revision));
                 yield new Response.LeaseRevoke(revision);
             }
-            case Request.Compact ignored -> told;
-            case Request.LeaseGrant ignored -> told;
-            case Request.LeaseKeepAlive ignored -> told;
+            case Request.Compact _ -> told;
+            case Request.LeaseGrant _ -> told;
+            case Request.LeaseKeepAlive _ -> told;
         };
         return new Result(response, execution.events);
     }

@@ -122,7 +122,7 @@ public final class KeySpace {
     private void place(KeyValue kv) {
         kvs.put(kv.key(), kv);
         if (kv.lease() != 0) {
-            leased.computeIfAbsent(kv.lease(), ignored -> new TreeSet<>()).add(kv.key());
+            leased.computeIfAbsent(kv.lease(), _ -> new TreeSet<>()).add(kv.key());
         }
     }
 

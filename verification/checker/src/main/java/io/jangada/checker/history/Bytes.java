@@ -50,7 +50,7 @@ public final class Bytes implements Comparable<Bytes> {
         try {
             return Optional.of(StandardCharsets.UTF_8.newDecoder()
                     .decode(ByteBuffer.wrap(toByteArray())).toString());
-        } catch (CharacterCodingException ignored) {
+        } catch (CharacterCodingException _) {
             return Optional.empty();
         }
     }

@@ -53,14 +53,14 @@ public record Operation(int id, long client, long callNanos, long returnNanos, R
             return true;
         }
         return switch (request) {
-            case Request.Put ignored -> response instanceof Response.Put;
-            case Request.Range ignored -> response instanceof Response.Range;
-            case Request.DeleteRange ignored -> response instanceof Response.DeleteRange;
-            case Request.Txn ignored -> response instanceof Response.Txn;
-            case Request.Compact ignored -> response instanceof Response.Compact;
-            case Request.LeaseGrant ignored -> response instanceof Response.LeaseGrant;
-            case Request.LeaseRevoke ignored -> response instanceof Response.LeaseRevoke;
-            case Request.LeaseKeepAlive ignored -> response instanceof Response.LeaseKeepAlive;
+            case Request.Put _ -> response instanceof Response.Put;
+            case Request.Range _ -> response instanceof Response.Range;
+            case Request.DeleteRange _ -> response instanceof Response.DeleteRange;
+            case Request.Txn _ -> response instanceof Response.Txn;
+            case Request.Compact _ -> response instanceof Response.Compact;
+            case Request.LeaseGrant _ -> response instanceof Response.LeaseGrant;
+            case Request.LeaseRevoke _ -> response instanceof Response.LeaseRevoke;
+            case Request.LeaseKeepAlive _ -> response instanceof Response.LeaseKeepAlive;
         };
     }
 }

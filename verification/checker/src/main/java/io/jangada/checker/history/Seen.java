@@ -31,17 +31,17 @@ public final class Seen {
             case Response.Put put -> ifPresent(put.prevKv(), each);
             case Response.DeleteRange delete -> delete.prevKvs().forEach(each);
             case Response.Txn txn -> txn.responses().forEach(part -> versions(part, each));
-            case Response.Compact ignored -> {
+            case Response.Compact _ -> {
             }
-            case Response.LeaseGrant ignored -> {
+            case Response.LeaseGrant _ -> {
             }
-            case Response.LeaseRevoke ignored -> {
+            case Response.LeaseRevoke _ -> {
             }
-            case Response.LeaseKeepAlive ignored -> {
+            case Response.LeaseKeepAlive _ -> {
             }
-            case Response.Refused ignored -> {
+            case Response.Refused _ -> {
             }
-            case Response.Unknown ignored -> {
+            case Response.Unknown _ -> {
             }
         }
     }

@@ -34,7 +34,7 @@ final class Fields {
                 throw new BadFieldException("the line contains more than one JSON value");
             }
             return object("the line", element);
-        } catch (JsonParseException | IOException | IllegalStateException ignored) {
+        } catch (JsonParseException | IOException | IllegalStateException _) {
             throw new BadFieldException("the line must contain exactly one valid JSON value");
         }
     }
@@ -152,7 +152,7 @@ final class Fields {
         if (element.isJsonPrimitive() && element.getAsJsonPrimitive().isNumber()) {
             try {
                 return Long.parseLong(element.getAsString());
-            } catch (NumberFormatException ignored) {
+            } catch (NumberFormatException _) {
                 // The exception below says what is wrong.
             }
         }

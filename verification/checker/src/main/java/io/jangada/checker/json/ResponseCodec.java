@@ -14,7 +14,7 @@ final class ResponseCodec {
     static void write(JsonWriter out, Response response) throws IOException {
         out.beginObject();
         switch (response) {
-            case Response.Unknown ignored ->
+            case Response.Unknown _ ->
                 throw new IllegalArgumentException("an operation with an unknown"
                         + " outcome has no response to write as JSON");
             case Response.Refused(Response.Reason reason) -> {
@@ -54,12 +54,12 @@ final class ResponseCodec {
                 }
                 out.endArray();
             }
-            case Response.Compact ignored -> begin(out, "compact", done);
+            case Response.Compact _ -> begin(out, "compact", done);
             case Response.LeaseGrant grant -> {
                 begin(out, "leaseGrant", done);
                 out.name("lease").value(grant.lease()).name("ttl").value(grant.ttlSeconds());
             }
-            case Response.LeaseRevoke ignored -> begin(out, "leaseRevoke", done);
+            case Response.LeaseRevoke _ -> begin(out, "leaseRevoke", done);
             case Response.LeaseKeepAlive keepAlive -> {
                 begin(out, "leaseKeepAlive", done);
                 out.name("ttl").value(keepAlive.ttlSeconds());

@@ -45,13 +45,13 @@ final class WatchCodec {
     static void write(JsonWriter out, int watch, WatchResponse response) throws IOException {
         out.name("watch").value(watch).name("at").value(response.atNanos()).name("type");
         switch (response) {
-            case WatchResponse.Created(long ignored, long revision) -> out.value("created")
+            case WatchResponse.Created(long _, long revision) -> out.value("created")
                     .name("revision").value(revision);
-            case WatchResponse.Progress(long ignored, long revision) -> out.value("progress")
+            case WatchResponse.Progress(long _, long revision) -> out.value("progress")
                     .name("revision").value(revision);
-            case WatchResponse.Compacted(long ignored, long revision) -> out.value("compacted")
+            case WatchResponse.Compacted(long _, long revision) -> out.value("compacted")
                     .name("revision").value(revision);
-            case WatchResponse.Events(long ignored, long revision, List<Event> events) -> {
+            case WatchResponse.Events(long _, long revision, List<Event> events) -> {
                 out.value("events").name("revision").value(revision).name("events").beginArray();
                 for (Event event : events) {
                     write(out, event);

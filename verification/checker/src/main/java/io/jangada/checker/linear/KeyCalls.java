@@ -68,17 +68,17 @@ public final class KeyCalls {
                 txn.success().forEach(this::collectKeys);
                 txn.failure().forEach(this::collectKeys);
             }
-            case Request.Range ignored -> {
+            case Request.Range _ -> {
             }
-            case Request.DeleteRange ignored -> {
+            case Request.DeleteRange _ -> {
             }
-            case Request.Compact ignored -> {
+            case Request.Compact _ -> {
             }
-            case Request.LeaseGrant ignored -> {
+            case Request.LeaseGrant _ -> {
             }
-            case Request.LeaseRevoke ignored -> {
+            case Request.LeaseRevoke _ -> {
             }
-            case Request.LeaseKeepAlive ignored -> {
+            case Request.LeaseKeepAlive _ -> {
             }
         }
     }

@@ -37,7 +37,7 @@ public final class KeyModel implements Model<KeyValue, KeyCalls.Part, KeyCalls.N
             switch (step) {
                 case KeyStep.Write write -> kv = new KeyValue(kv.key(), write.value(), 1, 1,
                         kv.version() + 1, write.lease());
-                case KeyStep.Remove ignored -> kv = KeyValue.NONE;
+                case KeyStep.Remove _ -> kv = KeyValue.NONE;
                 case KeyStep.RemoveLeased(long lease) -> kv = kv.lease() == lease
                         ? KeyValue.NONE
                         : kv;

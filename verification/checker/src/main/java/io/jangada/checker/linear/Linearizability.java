@@ -50,7 +50,7 @@ public final class Linearizability {
             Function<Call<I, O>, K> objectOf, int statesMax) {
         Map<K, List<Call<I, O>>> parts = new LinkedHashMap<>();
         for (Call<I, O> call : calls) {
-            parts.computeIfAbsent(objectOf.apply(call), ignored -> new ArrayList<>()).add(call);
+            parts.computeIfAbsent(objectOf.apply(call), _ -> new ArrayList<>()).add(call);
         }
         LinearResult worst = new LinearResult(Answer.OK, List.of());
         for (List<Call<I, O>> part : parts.values()) {

@@ -56,9 +56,9 @@ public final class RegisterModel
     @Override
     public Optional<Long> step(Long state, Input input, Output output) {
         boolean isLegal = switch (input) {
-            case Read ignored -> output.equals(new Value(state));
-            case Write ignored -> output instanceof Written;
-            case CompareAndSet(long expected, long ignored) -> expected == state
+            case Read _ -> output.equals(new Value(state));
+            case Write _ -> output instanceof Written;
+            case CompareAndSet(long expected, long _) -> expected == state
                     ? output instanceof Written
                     : output instanceof Unequal;
         };
@@ -68,7 +68,7 @@ public final class RegisterModel
     @Override
     public Optional<Long> effect(Long state, Input input) {
         return Optional.of(switch (input) {
-            case Read ignored -> state;
+            case Read _ -> state;
             case Write(long value) -> value;
             case CompareAndSet(long expected, long value) -> expected == state ? value : state;
         });

@@ -64,7 +64,7 @@ final class Compactions {
 
     private @Nullable Violated checkRead(Operation operation, Request.Range range) {
         return switch (operation.response()) {
-            case Response.Range ignored when range
+            case Response.Range _ when range
                     .consistency() == Request.Consistency.LINEARIZABLE -> {
                 Operation earlier = compactedBefore(operation, range.revision());
                 yield earlier == null

@@ -92,13 +92,13 @@ final class Evidence {
                 yield shown.size() == 1 && version.key().equals(put.key())
                         && version.value().equals(put.value()) && version.lease() == put.lease();
             }
-            case Request.Txn ignored -> true;
-            case Request.DeleteRange ignored -> false; // A deletion writes no version.
-            case Request.LeaseRevoke ignored -> false;
-            case Request.Range ignored -> false;
-            case Request.Compact ignored -> false;
-            case Request.LeaseGrant ignored -> false;
-            case Request.LeaseKeepAlive ignored -> false;
+            case Request.Txn _ -> true;
+            case Request.DeleteRange _ -> false; // A deletion writes no version.
+            case Request.LeaseRevoke _ -> false;
+            case Request.Range _ -> false;
+            case Request.Compact _ -> false;
+            case Request.LeaseGrant _ -> false;
+            case Request.LeaseKeepAlive _ -> false;
         };
     }
 
@@ -143,7 +143,7 @@ final class Evidence {
 
     private void note(KeyValue version) {
         if (isHole(version.modRevision())) {
-            versions.computeIfAbsent(version.modRevision(), ignored -> new HashSet<>())
+            versions.computeIfAbsent(version.modRevision(), _ -> new HashSet<>())
                     .add(version);
         }
     }
@@ -154,7 +154,7 @@ final class Evidence {
             if (response instanceof WatchResponse.Events some) {
                 for (Event event : some.events()) {
                     if (isHole(event.revision())) {
-                        events.computeIfAbsent(event.revision(), ignored -> new ArrayList<>())
+                        events.computeIfAbsent(event.revision(), _ -> new ArrayList<>())
                                 .add(event);
                     }
                 }

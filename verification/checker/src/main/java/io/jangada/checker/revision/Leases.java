@@ -69,15 +69,15 @@ final class Leases {
                     life(revoke.lease()).revokeRevision = told.revision();
                 }
             }
-            case Request.Put ignored -> {
+            case Request.Put _ -> {
             }
-            case Request.Range ignored -> {
+            case Request.Range _ -> {
             }
-            case Request.DeleteRange ignored -> {
+            case Request.DeleteRange _ -> {
             }
-            case Request.Txn ignored -> {
+            case Request.Txn _ -> {
             }
-            case Request.Compact ignored -> {
+            case Request.Compact _ -> {
             }
         }
     }
@@ -88,7 +88,7 @@ final class Leases {
     }
 
     private Life life(long lease) {
-        return lives.computeIfAbsent(lease, ignored -> new Life());
+        return lives.computeIfAbsent(lease, _ -> new Life());
     }
 
     /**

@@ -111,7 +111,7 @@ final class Lineage {
 
     private void note(KeyValue version, long lastRevision) {
         if (version.isPresent() && version.modRevision() <= lastRevision) {
-            versions.computeIfAbsent(version.key(), ignored -> new TreeMap<>()).merge(
+            versions.computeIfAbsent(version.key(), _ -> new TreeMap<>()).merge(
                     version.modRevision(), new Shown(version, lastRevision), Shown::and);
         }
     }

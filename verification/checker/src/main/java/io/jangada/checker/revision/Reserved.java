@@ -47,7 +47,7 @@ final class Reserved {
             Map<Mark, List<Operation>> writers) {
         if (request instanceof Request.Put put) {
             writers.computeIfAbsent(new Mark(put.key(), put.value(), put.lease()),
-                    ignored -> new ArrayList<>()).add(operation);
+                    _ -> new ArrayList<>()).add(operation);
         } else if (request instanceof Request.Txn txn) {
             txn.success().forEach(each -> note(operation, each, writers));
             txn.failure().forEach(each -> note(operation, each, writers));

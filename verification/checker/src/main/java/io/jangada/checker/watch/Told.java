@@ -37,7 +37,7 @@ public record Told(Watch watch, long firstRevision, long lastRevision) {
                     last = Math.max(last, told.events().get(told.events().size() - 1).revision());
                 }
                 case WatchResponse.Progress progress -> last = Math.max(last, progress.revision());
-                case WatchResponse.Compacted ignored -> {
+                case WatchResponse.Compacted _ -> {
                 }
             }
         }

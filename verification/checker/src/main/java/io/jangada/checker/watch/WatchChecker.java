@@ -55,7 +55,7 @@ public final class WatchChecker {
         List<WatchResponse> responses = watch.responses();
         for (int i = 0; i < responses.size(); i++) {
             Violated found = switch (responses.get(i)) {
-                case WatchResponse.Created ignored -> null;
+                case WatchResponse.Created _ -> null;
                 case WatchResponse.Events events -> checkEvents(events, i);
                 case WatchResponse.Progress progress -> checkProgress(progress);
                 case WatchResponse.Compacted compacted -> checkCompacted(compacted,

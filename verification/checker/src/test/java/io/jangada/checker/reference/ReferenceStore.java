@@ -112,8 +112,8 @@ final class ReferenceStore {
             case Request.Range range when range.revision() != 0
                     && range.revision() < compacted ->
                 Response.Reason.COMPACTED;
-            case Request.Range ignored -> null;
-            case Request.DeleteRange ignored -> null;
+            case Request.Range _ -> null;
+            case Request.DeleteRange _ -> null;
             case Request.Txn txn -> {
                 for (Request.Op each : branch(txn)) {
                     if (objection(each) != null) {

@@ -72,7 +72,7 @@ final class Client implements Runnable {
     private boolean awaitTurn(long nanos) {
         try {
             return !over.await(nanos - clock.nanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -60,7 +60,7 @@ final class Dialler {
                     .filter(row -> port(row[LOCAL]).equals(OptionalInt.of(localPort))
                             && port(row[REMOTE]).equals(OptionalInt.of(remotePort)))
                     .map(row -> row[INODE]).findFirst();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return Optional.empty(); // The table does not exist: the system is not Linux or has no IPv6.
         }
     }
@@ -87,7 +87,7 @@ final class Dialler {
                     return true;
                 }
             }
-        } catch (IOException | DirectoryIteratorException ignored) {
+        } catch (IOException | DirectoryIteratorException _) {
             return false; // The process has just ended.
         }
         return false;
@@ -96,7 +96,7 @@ final class Dialler {
     private static boolean points(Path file, String target) {
         try {
             return Files.readSymbolicLink(file).toString().equals(target);
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false; // The file was closed in the meantime.
         }
     }

@@ -70,7 +70,7 @@ final class Disks implements AutoCloseable {
         try {
             return new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false; // The program is not installed.
         }
     }

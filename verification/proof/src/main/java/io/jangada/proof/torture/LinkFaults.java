@@ -49,7 +49,7 @@ record LinkFaults(int member, Links links, IntBinaryOperator dialler, Splittable
         try {
             links.awaitDrop(there, back);
             connection.close();
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The connection has ended on its own.
         }
     }

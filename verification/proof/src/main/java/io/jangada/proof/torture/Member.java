@@ -111,7 +111,7 @@ final class Member implements AutoCloseable {
             return Optional.of(MaintenanceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                     .status(StatusRequest.getDefaultInstance()));
-        } catch (StatusRuntimeException ignored) {
+        } catch (StatusRuntimeException _) {
             channel.resetConnectBackoff();
             return Optional.empty();
         }
@@ -128,7 +128,7 @@ final class Member implements AutoCloseable {
         try (var lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
             List<String> all = lines.toList();
             return String.join("\n", all.subList(Math.max(0, all.size() - LOG_LINES), all.size()));
-        } catch (IOException | UncheckedIOException ignored) {
+        } catch (IOException | UncheckedIOException _) {
             return "(no log at " + log + ")";
         }
     }

@@ -41,9 +41,9 @@ public record Report(long seed, History history, Duration load, Map<FaultKind, I
             return 1;
         }
         return switch (verdict) {
-            case Verdict.Passed ignored -> 0;
-            case Verdict.Violated ignored -> 1;
-            case Verdict.Undecided ignored -> 3;
+            case Verdict.Passed _ -> 0;
+            case Verdict.Violated _ -> 1;
+            case Verdict.Undecided _ -> 3;
         };
     }
 

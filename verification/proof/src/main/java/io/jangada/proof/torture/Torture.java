@@ -94,7 +94,7 @@ public final class Torture {
         start(cluster);
         List<Watcher> watchers = watchers(cluster);
         watchers.forEach(Watcher::begin);
-        var ignored = timer.scheduleWithFixedDelay(() -> elections.look(cluster.members()), 0,
+        var _ = timer.scheduleWithFixedDelay(() -> elections.look(cluster.members()), 0,
                 LOOK_MILLIS,
                 TimeUnit.MILLISECONDS);
         long begin = clock.nanos();

@@ -152,7 +152,7 @@ final class Watcher {
             }
             member = (member + 1) % members.size();
             // After the new part is added, responses of the old stream are ignored.
-            var ignored = timer.schedule(() -> beginAfter(number), PAUSE_MILLIS,
+            var _ = timer.schedule(() -> beginAfter(number), PAUSE_MILLIS,
                     TimeUnit.MILLISECONDS);
         } finally {
             lock.unlock();

@@ -65,7 +65,7 @@ final class Load implements AutoCloseable {
         this.leaseCount = leaseCount;
         watched.put(first.revision(), 0L);
         acknowledged.putAll(watched);
-        var ignored = timer.scheduleAtFixedRate(this::tick, 0,
+        var _ = timer.scheduleAtFixedRate(this::tick, 0,
                 1_000 / TICKS_A_SECOND, TimeUnit.MILLISECONDS);
     }
 
@@ -116,7 +116,7 @@ final class Load implements AutoCloseable {
     private void beginWatch() {
         StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel(open))
                 .watch(observer(answer -> answer.getEventsList().forEach(this::see),
-                        status -> watch = null));
+                        _ -> watch = null));
         watch = (ClientCallStreamObserver<?>) stream;
         stream.onNext(WatchRequest.newBuilder().setCreateRequest(
                 WatchCreateRequest.newBuilder().setKey(Site.ALL).setRangeEnd(Site.ALL)
@@ -141,7 +141,7 @@ final class Load implements AutoCloseable {
                     if (answer.getTTL() <= 0) {
                         faults.add("lease " + answer.getID() + " has ended");
                     }
-                }, status -> {}));
+                }, _ -> {}));
         for (long id = turn + 1; id <= leaseCount; id += RENEWAL_SECONDS) {
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         }

@@ -216,7 +216,7 @@ class MoveIT {
 
     private void goesOnWithAnInterruptedFill(Site etcd, Site jangada, LoggedProcess follow)
             throws IOException {
-        etcd.putAll(1, i -> PutRequest.newBuilder().setKey(bytes("huge"))
+        etcd.putAll(1, _ -> PutRequest.newBuilder().setKey(bytes("huge"))
                 .setValue(bytes("x".repeat(100_000))));
         assertThat(follow.exits(1)).contains("raise --max-request-bytes");
         assertThatThrownBy(jangada::revision)
@@ -358,7 +358,7 @@ class MoveIT {
     private void reopensTheSourceAfterTooLongAPause(Site jangada, Site etcd) throws IOException {
         try (var proxy = new TcpProxy(0, URI.create(etcd.endpoints()).getPort(), connection -> {
             var isHeld = new AtomicBoolean(); // A stream that has lost bytes stays silent.
-            connection.forward(1 << 16, (piece, count) -> {
+            connection.forward(1 << 16, (_, _) -> {
                 isHeld.set(isHeld.get() || isFenced(jangada));
                 return !isHeld.get();
             }, TcpProxy.Filter.PASS);

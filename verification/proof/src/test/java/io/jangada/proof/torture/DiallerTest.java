@@ -21,7 +21,7 @@ class DiallerTest {
                         server.getLocalPort())) {
             assertThat(dialler.member(dialled.getLocalPort(), server.getLocalPort()))
                     .isEqualTo(1);
-            assertThat(new Dialler(2, ignored -> Optional.empty())
+            assertThat(new Dialler(2, _ -> Optional.empty())
                     .member(dialled.getLocalPort(), server.getLocalPort()))
                     .isEqualTo(Links.UNKNOWN);
             assertThat(dialler.member(1, server.getLocalPort())).isEqualTo(Links.UNKNOWN);

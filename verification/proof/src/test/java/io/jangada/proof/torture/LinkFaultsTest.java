@@ -34,7 +34,7 @@ class LinkFaultsTest {
     LinkFaultsTest() throws IOException {
         member = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         proxy = new TcpProxy(0, member.getLocalPort(),
-                new LinkFaults(0, links, (from, to) -> 1, new SplittableRandom(7)));
+                new LinkFaults(0, links, (_, _) -> 1, new SplittableRandom(7)));
     }
 
     /** Both ends of a connection through the proxy. */
@@ -155,7 +155,7 @@ class LinkFaultsTest {
     private static boolean isOver(Socket socket) throws IOException {
         try {
             return socket.getInputStream().read() < 0;
-        } catch (SocketException ignored) {
+        } catch (SocketException _) {
             return true;
         }
     }

@@ -210,7 +210,7 @@ class MoveKillsIT {
     private Request allowed(Request request, int phase, Requests requests) {
         return switch (request) {
             case Request.LeaseGrant grant -> new Request.LeaseGrant(grant.lease(), 3_600);
-            case Request.Compact ignored when phase % 4 != 0 -> requests.put(0);
+            case Request.Compact _ when phase % 4 != 0 -> requests.put(0);
             // Debian's etcd drops the deletions of the compact revision itself, so a watch from there would miss them, also at a copy.
             case Request.Compact(long revision) ->
                 new Request.Compact(Objects.requireNonNullElse(acceptedBy.floorKey(revision), 1L));

@@ -141,8 +141,8 @@ public final class EtcdWords {
             case TxnResponse txn -> txn(txn, revision);
             case LeaseGrantResponse grant ->
                 new Response.LeaseGrant(revision, grant.getID(), grant.getTTL());
-            case CompactionResponse ignored -> new Response.Compact(revision);
-            case LeaseRevokeResponse ignored -> new Response.LeaseRevoke(revision);
+            case CompactionResponse _ -> new Response.Compact(revision);
+            case LeaseRevokeResponse _ -> new Response.LeaseRevoke(revision);
             default -> throw new IllegalArgumentException("unknown answer: " + answer.getClass());
         };
     }

@@ -59,7 +59,7 @@ final class CredentialErrors {
         try {
             return Optional.of(Files.readString(Path.of(file.strip())).strip())
                     .filter(token -> !token.isEmpty());
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
     private static Optional<CredentialSource> ifSet(SystemSetting setting,
             Supplier<AwsCredentialsProvider> providers) {
         return setting.getStringValue().filter(value -> !value.isBlank())
-                .map(ignored -> new CredentialSource(setting.environmentVariable(), providers));
+                .map(_ -> new CredentialSource(setting.environmentVariable(), providers));
     }
 
     /* A profile that only sets a region is no source. A mistyped profile is a source that fails. */

@@ -57,7 +57,7 @@ final class S3Clients {
     private static Optional<Region> regionOf(AwsRegionProvider provider) {
         try {
             return Optional.of(provider.getRegion());
-        } catch (SdkClientException ignored) {
+        } catch (SdkClientException _) {
             return Optional.empty();
         }
     }

@@ -102,6 +102,6 @@ final class S3Credentials implements AwsCredentialsProvider, ExecutionIntercepto
 
     @Override
     public void close() {
-        endSessionIf(ignored -> true);
+        endSessionIf(_ -> true);
     }
 }

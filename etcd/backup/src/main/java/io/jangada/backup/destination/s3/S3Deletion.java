@@ -21,7 +21,7 @@ record S3Deletion(S3Client client, S3Address address) {
             S3Errors.call(ACTION, address,
                     () -> client
                             .deleteObject(request -> request.bucket(address.bucket()).key(key)));
-        } catch (NoSuchFileException ignored) {
+        } catch (NoSuchFileException _) {
             // Unlike AWS, some stores report this.
         }
     }
@@ -45,7 +45,7 @@ record S3Deletion(S3Client client, S3Address address) {
                     .errors().stream().map(error -> Strings.nullToEmpty(error.key())).toList();
             // A response must not choose what we delete.
             return keys.containsAll(failed) ? failed : keys;
-        } catch (S3Exception ignored) {
+        } catch (S3Exception _) {
             // Stores that lack this request or its checksum agree on no error code.
             return keys;
         }

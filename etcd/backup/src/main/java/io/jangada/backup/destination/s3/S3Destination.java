@@ -158,7 +158,7 @@ public final class S3Destination implements Destination {
             client.abortMultipartUpload(request -> request.bucket(address.bucket())
                     .key(upload.key()).uploadId(upload.uploadId()));
             return true;
-        } catch (NoSuchUploadException ignored) {
+        } catch (NoSuchUploadException _) {
             return false;
         }
     }

@@ -109,9 +109,9 @@ final class S3Errors {
         String text = switch (cause) {
             case UnknownHostException unknown -> "cannot resolve " + unknown.getMessage();
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
-            case CertPathBuilderException ignored ->
+            case CertPathBuilderException _ ->
                 "the server's certificate is signed by an unknown CA (see --s3-cacert and AWS_CA_BUNDLE)";
-            case XMLStreamException ignored -> NOT_S3;
+            case XMLStreamException _ -> NOT_S3;
             default -> FileErrors.message(cause);
         };
         return TerminalText

@@ -41,7 +41,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
                         && url.getPort() <= PORT_MAX) {
                     return url;
                 }
-            } catch (URISyntaxException ignored) {
+            } catch (URISyntaxException _) {
                 // Its message would show a password.
             }
             throw refused("but must be http://HOST[:PORT] or https://HOST[:PORT]");
@@ -96,7 +96,7 @@ public record S3Settings(String endpoint, String region, String caFile, String a
     /** "path", "virtual" or "auto". The profile's style belongs to the endpoint that other AWS tools use, so --s3-endpoint ignores it. */
     String chosenAddressingStyle() {
         if (addressingStyle.isEmpty()) {
-            return AwsProfile.setting("s3.addressing_style").filter(ignored -> endpoint.isEmpty())
+            return AwsProfile.setting("s3.addressing_style").filter(_ -> endpoint.isEmpty())
                     .map(Value::text).filter(style -> style.matches("path|virtual")).orElse("auto");
         }
         if (!addressingStyle.matches("path|virtual|auto")) {

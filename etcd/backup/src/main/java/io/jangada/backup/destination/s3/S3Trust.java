@@ -57,7 +57,7 @@ final class S3Trust {
     static boolean canRead(S3Settings.Value file) {
         try {
             return !read(file).isEmpty();
-        } catch (CommandFailure ignored) {
+        } catch (CommandFailure _) {
             return false;
         }
     }
@@ -72,7 +72,7 @@ final class S3Trust {
                 throw file.refused("but that file is empty");
             }
             return all;
-        } catch (GeneralSecurityException ignored) {
+        } catch (GeneralSecurityException _) {
             throw file.refused("but must be a file of PEM certificates");
         } catch (IOException unreadable) {
             throw CommandFailure.badArguments(

@@ -134,7 +134,7 @@ final class S3Upload extends OutputStream {
             client.abortMultipartUpload(
                     request -> request.bucket(address.bucket()).key(key).uploadId(uploadId)
                             .overrideConfiguration(limits -> limits.apiCallTimeout(stallMax)));
-        } catch (SdkException ignored) {
+        } catch (SdkException _) {
             // The caller reports the first failure. The next deleteUnfinished finds the parts.
         } finally {
             if (wasInterrupted) {

@@ -54,7 +54,7 @@ class BucketCredentialsTest {
         useWebIdentity();
         ScriptedCloud.useProfiles(folder, "[default]\n" + KEYS);
         var working = cloud.sts;
-        cloud.sts = ignored -> STS_REFUSAL;
+        cloud.sts = _ -> STS_REFUSAL;
         Destination destination = cloud.open();
 
         assertThatThrownBy(destination::folders)
@@ -126,8 +126,8 @@ class BucketCredentialsTest {
         cloud.sts = request -> cloud.keys(request, Instant.parse(expiryYear + "-01-01T00:00:00Z"));
         Destination destination = cloud.open();
         destination.folders();
-        cloud.sts = ignored -> STS_REFUSAL;
-        cloud.store = ignored -> Response.error(status, code);
+        cloud.sts = _ -> STS_REFUSAL;
+        cloud.store = _ -> Response.error(status, code);
 
         assertThatThrownBy(destination::folders).isInstanceOf(IOException.class);
         assertThatThrownBy(destination::folders).hasMessageContaining(named);

@@ -142,7 +142,7 @@ class BucketDestinationTest {
 
     @Test
     void oneRequestDeletesAThousandFiles() throws IOException {
-        cloud.store = ignored -> new Response(200, "<DeleteResult/>");
+        cloud.store = _ -> new Response(200, "<DeleteResult/>");
 
         cloud.open().deleteAll(IntStream.range(0, 1001).mapToObj(number -> "a/" + number).toList());
 
@@ -170,7 +170,7 @@ class BucketDestinationTest {
 
     @Test
     void refusedDeletionStopsAtTheFirstFile() {
-        cloud.store = ignored -> Response.error(403, "AccessDenied");
+        cloud.store = _ -> Response.error(403, "AccessDenied");
 
         assertThatThrownBy(() -> cloud.open().deleteAll(List.of("a/1", "a/2")))
                 .isInstanceOf(AccessDeniedException.class);
@@ -182,7 +182,7 @@ class BucketDestinationTest {
         "400, KMS.DisabledException, denied",
         "403, InvalidAccessKeyId, other", "400, KMS.ThrottlingException, other"})
     void onlyALastingRefusalOfOneFileMakesItUnreadable(int status, String code, String kind) {
-        cloud.store = ignored -> Response.error(status, code);
+        cloud.store = _ -> Response.error(status, code);
 
         assertThatThrownBy(() -> cloud.open().read("a/1")).hasMessageContaining(code)
                 .extracting(failure -> switch (failure) {
@@ -193,7 +193,7 @@ class BucketDestinationTest {
 
     @Test
     void downloadResumesEvenIfTheStoreIgnoresTheRange() throws IOException {
-        cloud.store = ignored -> new Response(200, "abcde");
+        cloud.store = _ -> new Response(200, "abcde");
 
         assertThat(cloud.open().read("a/1", 2)).hasContent("cde");
         assertThat(cloud.storeRequests.getFirst().header("Range")).isEqualTo("bytes=2-");
@@ -231,7 +231,7 @@ class BucketDestinationTest {
 
     @Test
     void errorHidesAQuotedSessionToken() {
-        cloud.store = ignored -> new Response(400,
+        cloud.store = _ -> new Response(400,
                 "<Error><Code>InvalidToken</Code><Message>bad: " + "Ab+/".repeat(100)
                         + "</Message></Error>");
 

@@ -25,7 +25,7 @@ final class ScriptedCloud implements BeforeEachCallback, AfterEachCallback {
     final List<Request> storeRequests = new ArrayList<>();
     final List<Request> stsRequests = new ArrayList<>();
     final List<String> notices = new ArrayList<>();
-    Function<Request, Response> store = ignored -> Response.listing();
+    Function<Request, Response> store = _ -> Response.listing();
     Function<Request, Response> sts = request -> keys(request,
             Instant.parse("2200-01-01T00:00:00Z"));
 

@@ -28,7 +28,7 @@ public final class RawArguments {
         }
         try {
             return of(args, Files.readAllBytes(COMMAND_LINE));
-        } catch (IOException ignored) { // Not Linux: only the JVM's version exists.
+        } catch (IOException _) { // Not Linux: only the JVM's version exists.
             return args;
         }
     }

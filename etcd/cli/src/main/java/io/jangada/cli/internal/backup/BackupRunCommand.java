@@ -67,7 +67,7 @@ final class BackupRunCommand implements Callable<Integer> {
                     "--keep is " + keep + ", but must be at least --snapshot-interval, which is "
                             + snapshotInterval);
         }
-        return source.run((client, ignored) -> {
+        return source.run((client, _) -> {
             try (Destination destination = options.create(dest)) {
                 run(new Backup(client,
                         new ChainFiles(destination, new Progress(System.out::println)), settings),
@@ -91,7 +91,7 @@ final class BackupRunCommand implements Callable<Integer> {
                 throw badAcceptedLoss();
             }
             return time.toEpochMilli();
-        } catch (DateTimeParseException ignored) {
+        } catch (DateTimeParseException _) {
             throw badAcceptedLoss();
         }
     }

@@ -40,7 +40,7 @@ final class MetricsPort implements AutoCloseable {
         HostAndPort parts;
         try {
             parts = HostAndPort.fromString(address);
-        } catch (IllegalArgumentException ignored) {
+        } catch (IllegalArgumentException _) {
             throw invalid(address);
         }
         if (parts.getPortOrDefault(0) == 0) {

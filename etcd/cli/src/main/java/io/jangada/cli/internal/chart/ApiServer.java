@@ -82,7 +82,7 @@ final class ApiServer {
         try (OutputStream out = call.getOutputStream()) {
             out.write(new Gson().toJson(body).getBytes(StandardCharsets.UTF_8));
         }
-        Fields ignored = answer(call);
+        Fields _ = answer(call);
     }
 
     private HttpURLConnection open(String method, String path) throws IOException {

@@ -44,7 +44,7 @@ record Members(ClientOptions client, List<String> peerUrls) {
         for (Member member : listed) {
             member.getPeerURLsList().stream().map(Members::host).distinct().filter(hosts::contains)
                     .forEach(host -> ids
-                            .computeIfAbsent(hosts.indexOf(host), ignored -> new ArrayList<>())
+                            .computeIfAbsent(hosts.indexOf(host), _ -> new ArrayList<>())
                             .add(member.getID()));
         }
         return ids;
@@ -66,10 +66,10 @@ record Members(ClientOptions client, List<String> peerUrls) {
 
     private void call(String purpose, Consumer<EtcdClient> work) {
         try {
-            client.run((etcd, ignored) -> work.accept(etcd));
+            client.run((etcd, _) -> work.accept(etcd));
         } catch (IOException | CommandFailure failed) {
             throw CommandFailure.error("cannot " + purpose + ": " + failed.getMessage());
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw CommandFailure.interrupted("interrupted");
         }

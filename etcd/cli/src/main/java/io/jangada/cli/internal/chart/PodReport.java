@@ -50,13 +50,13 @@ sealed interface PodReport {
             } finally {
                 call.disconnect();
             }
-        } catch (FileNotFoundException ignored) {
+        } catch (FileNotFoundException _) {
             return new Silent(address + " does not serve " + MemberView.PATH);
-        } catch (UnknownHostException ignored) {
+        } catch (UnknownHostException _) {
             return new Silent("cannot resolve the host name " + host);
         } catch (IOException failed) {
             return new Silent(address + ": " + failed.getMessage());
-        } catch (JsonParseException ignored) {
+        } catch (JsonParseException _) {
             return new Silent(address + " sent a response that is not JSON");
         }
     }

@@ -149,7 +149,7 @@ public final class PodStart {
                 volume.beginFounding();
                 yield Optional.of(flags.founding(claims));
             }
-            case FoundingRules.Join ignored -> join(flags.joining(replicas), port);
+            case FoundingRules.Join _ -> join(flags.joining(replicas), port);
             case FoundingRules.Wait(String reason) -> {
                 port.explain(unused
                         .map(directory -> directory

@@ -49,9 +49,9 @@ final class Rollout {
     /** Returns the line for the log. */
     private String take(Step step) throws IOException {
         return switch (step) {
-            case Step.Done ignored -> "done";
+            case Step.Done _ -> "done";
             case Step.Wait(String reason) -> "waiting: " + reason;
-            case Step.MarkFounded ignored -> {
+            case Step.MarkFounded _ -> {
                 objects.markFounded();
                 yield "the cluster exists: from now on, a pod with an empty volume joins this cluster";
             }

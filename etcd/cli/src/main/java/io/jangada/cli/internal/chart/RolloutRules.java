@@ -190,7 +190,7 @@ record RolloutRules(Release release, int wanted, Supplier<Map<Integer, List<Long
                             ? ", and its cluster has %1$s members. If this persists, run helm upgrade with at least %1$s members"
                                     .formatted(view.members().size())
                             : "");
-            case PodReport.Member ignored -> "";
+            case PodReport.Member _ -> "";
         };
     }
 

@@ -87,7 +87,7 @@ final class GroupsOptions {
     static long id(String name, String text) {
         try {
             return Long.parseUnsignedLong(text, 16);
-        } catch (NumberFormatException invalid) {
+        } catch (NumberFormatException _) {
             throw CommandFailure.error(name + " is " + GoText.quoted(text)
                     + ", must be a hexadecimal ID of up to 16 digits");
         }

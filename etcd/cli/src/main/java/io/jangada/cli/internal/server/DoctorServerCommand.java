@@ -26,7 +26,7 @@ public final class DoctorServerCommand {
                 return help.getAsInt();
             }
             FlagValues flags = FlagValues.of(parsed, System.getenv());
-            LogFlags ignored = LogFlags.of(flags);
+            LogFlags _ = LogFlags.of(flags);
             Findings findings = StartChecks.run(flags, InstantSource.system());
             new Printer(Format.SIMPLE, false, System.out).print(findings);
             return findings.exitCode();

@@ -37,7 +37,7 @@ public final class OldGeneration {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals(NAME)) {
                 var memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
-                memory.addNotificationListener((notice, ignored) -> collect(pool), null, null);
+                memory.addNotificationListener((_, _) -> collect(pool), null, null);
                 awaitDoubling(pool, Duration.ZERO);
             }
         }

@@ -180,13 +180,13 @@ public final class ServerCommand implements Callable<Integer> {
         if (environment.containsKey(PodStart.VARIABLE)) {
             PodStart pod = new PodStart(flags, environment);
             EtcdServer first = startFirst(pod.awaitConfig(), options);
-            CompletableFuture<?> unusedEnd = first.ready().thenRunAsync(pod::finish);
+            CompletableFuture<?> _ = first.ready().thenRunAsync(pod::finish);
             return new Setup(pod.restartConfig(), options);
         }
         if (flags.bool("force-new-cluster")) { // Only here: a restart within the process must keep the members that were added since.
             ForcedCluster.begin(config);
         }
-        EtcdServer ignored = startFirst(config, options);
+        EtcdServer _ = startFirst(config, options);
         return new Setup(config, options);
     }
 
@@ -217,7 +217,7 @@ public final class ServerCommand implements Callable<Integer> {
         EtcdServer started = EtcdServer.startTraced(config, options,
                 Objects.requireNonNullElse(collector, Sampler.NONE));
         String systemd = System.getenv().getOrDefault(SystemdNotice.VARIABLE, "");
-        CompletableFuture<?> unusedEnd = started.ready()
+        CompletableFuture<?> _ = started.ready()
                 .thenRunAsync(() -> SystemdNotice.ready(systemd));
         return started;
     }

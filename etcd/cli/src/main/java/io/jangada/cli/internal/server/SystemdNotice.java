@@ -62,7 +62,7 @@ final class SystemdNotice {
                         sent.cause());
             }
         } finally {
-            var ignored = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 }

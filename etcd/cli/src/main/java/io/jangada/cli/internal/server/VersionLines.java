@@ -40,7 +40,7 @@ public final class VersionLines {
             if (file != null) {
                 git.load(file);
             }
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return "unknown";
         }
         return git.getProperty("git.commit.id.abbrev", "unknown")

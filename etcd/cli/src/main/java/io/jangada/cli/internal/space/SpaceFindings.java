@@ -39,7 +39,7 @@ public final class SpaceFindings {
         try (EtcdClient member = etcd.of(List.of(survey.seen().getFirst().endpoint()))) {
             figures = SpaceClient.scan(member, ByteString.EMPTY, () -> !end.isExpired())
                     .map(SpaceFindings::figures).orElse("");
-        } catch (StatusRuntimeException | CommandFailure refused) {
+        } catch (StatusRuntimeException | CommandFailure _) {
             return findings; // The user may not see the keys, or the member cannot measure them.
         }
         return new Findings(findings.all().stream().map(one -> one.equals(full.get())

@@ -108,7 +108,7 @@ final class TrainLoad {
             throws IOException, InterruptedException {
         var workload = new Workload(operation, new Keys("train/", KEY_COUNT, Keys.Order.RANDOM),
                 VALUE_BYTES, READ_PERCENT, WATCHER_COUNT, 0, 1);
-        return new Bench(etcd, workload, ONE_SECOND).run(new Pace.Closed(clientCount), second -> {})
+        return new Bench(etcd, workload, ONE_SECOND).run(new Pace.Closed(clientCount), _ -> {})
                 .latencyMicros().getTotalCount();
     }
 }

@@ -31,7 +31,7 @@ class ChainsAnswerTest {
     private final BackupHeader.Builder header = BackupHeader.newBuilder().setChain(1).setNumber(1);
 
     ChainsAnswerTest(@TempDir Path folder) throws IOException {
-        files = new ChainFiles(new DirectoryDestination(folder), new Progress(ignored -> {}));
+        files = new ChainFiles(new DirectoryDestination(folder), new Progress(_ -> {}));
         header.getRetentionBuilder().setSegment(1).setKeepMillis(Duration.ofDays(30).toMillis())
                 .addStartsBuilder().setChain(1).setTimeMillis(1_000);
         append();

@@ -48,7 +48,7 @@ class PodStartTest {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Thread.currentThread().setUncaughtExceptionHandler((ignored, failed) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, failed) -> {
             failed.printStackTrace();
             System.exit(1);
         });
@@ -117,7 +117,7 @@ class PodStartTest {
                         .newBlockingStub(channel)
                         .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(pod.peerUrl()).build())
                         .hasMember();
-            } catch (StatusRuntimeException ignored) {
+            } catch (StatusRuntimeException _) {
                 return false;
             }
         });

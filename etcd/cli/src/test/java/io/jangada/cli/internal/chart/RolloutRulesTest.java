@@ -249,9 +249,9 @@ class RolloutRulesTest {
 
     private static String text(Step step) {
         return switch (step) {
-            case Step.Done ignored -> "done";
-            case Step.Wait ignored -> "wait";
-            case Step.MarkFounded ignored -> "mark founded";
+            case Step.Done _ -> "done";
+            case Step.Wait _ -> "wait";
+            case Step.MarkFounded _ -> "mark founded";
             case Step.EvictPod(var pod) -> "evict " + pod.ordinal();
             case Step.DeletePod(var pod) -> "delete " + pod.ordinal();
             case Step.AddMember(int ordinal) -> "add " + ordinal;

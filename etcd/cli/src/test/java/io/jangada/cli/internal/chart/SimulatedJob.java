@@ -66,7 +66,7 @@ final class SimulatedJob {
                 chosen = rule.apply(new RolloutRules(release.look(isShrinking), wanted,
                         this::members));
             }
-        } catch (CommandFailure ignored) {
+        } catch (CommandFailure _) {
             release.log("a job finds no quorum");
         }
     }
@@ -79,10 +79,10 @@ final class SimulatedJob {
 
     private void take(Step step) {
         switch (step) {
-            case Step.Done ignored -> delete();
-            case Step.Wait ignored -> {
+            case Step.Done _ -> delete();
+            case Step.Wait _ -> {
             }
-            case Step.MarkFounded ignored -> release.isFounded = release.replicas > 0;
+            case Step.MarkFounded _ -> release.isFounded = release.replicas > 0;
             case Step.EvictPod(var pod) -> deletePod(pod);
             case Step.DeletePod(var pod) -> deletePod(pod);
             case Step.AddMember(int ordinal) -> cluster().maybeAdd(ordinal);

@@ -77,7 +77,7 @@ final class SimulatedPod {
                 actions.add(() -> volume.data = release.cluster(rules.proposal(), claims.size())
                         .found(ordinal));
             }
-            case FoundingRules.Join ignored -> maybeJoin(replicas);
+            case FoundingRules.Join _ -> maybeJoin(replicas);
             case FoundingRules.Wait(String reason) -> publish(reason);
         }
         actions.add(this::beginRound);

@@ -62,7 +62,7 @@ final class SimulatedRelease {
             volumes.remove(ordinal);
         } else if (ordinal < replicas) {
             pods.put(ordinal, new SimulatedPod(this,
-                    volumes.computeIfAbsent(ordinal, ignored -> new Volume(ordinal, newUid()))));
+                    volumes.computeIfAbsent(ordinal, _ -> new Volume(ordinal, newUid()))));
         }
     }
 
@@ -119,7 +119,7 @@ final class SimulatedRelease {
     }
 
     SimulatedCluster cluster(String id, int founderCount) {
-        return clusters.computeIfAbsent(id, ignored -> new SimulatedCluster(id, founderCount,
+        return clusters.computeIfAbsent(id, _ -> new SimulatedCluster(id, founderCount,
                 pods.values()));
     }
 

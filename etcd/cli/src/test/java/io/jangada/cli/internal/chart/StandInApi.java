@@ -47,7 +47,7 @@ final class StandInApi implements AutoCloseable {
                 .create(new InetSocketAddress("localhost", FreePorts.reserve(1).getFirst()), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         serve("/apis/apps/v1/namespaces/shop/statefulsets/db",
-                query -> Map.of("spec", Map.of("replicas", versions.getLast())));
+                _ -> Map.of("spec", Map.of("replicas", versions.getLast())));
         serve("/api/v1/namespaces/shop/persistentvolumeclaims", this::claims);
         server.start();
     }

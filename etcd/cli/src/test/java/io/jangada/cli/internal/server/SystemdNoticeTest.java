@@ -56,7 +56,7 @@ class SystemdNoticeTest {
             SystemdNotice.ready(variable);
             return heard.get();
         } finally {
-            var ignored = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
     }
 }

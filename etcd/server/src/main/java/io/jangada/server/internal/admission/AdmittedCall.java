@@ -132,7 +132,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
     @Override
     public void close(Status status, Metadata trailers) {
-        boolean unusedIsFirst = maybeClose(status, trailers);
+        boolean _ = maybeClose(status, trailers);
     }
 
     private synchronized boolean maybeClose(Status status, Metadata trailers) {
@@ -169,7 +169,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
                 return;
             }
             events.hold();
-            var unusedEnd = caughtUp.thenRun(() -> events.release(() -> check(request)));
+            var _ = caughtUp.thenRun(() -> events.release(() -> check(request)));
         }
 
         private void check(A request) {

@@ -242,8 +242,8 @@ public final class CallPermit implements Permit {
             }
             switch (access.resolve(credential, state)) {
                 case Tokens.Known(Caller known) -> decideFor(known, needed, state);
-                case Tokens.Unknown ignored -> refuse(EtcdError.INVALID_AUTH_TOKEN);
-                case Tokens.Later ignored -> refuseUnlessBehind(EtcdError.INVALID_AUTH_TOKEN);
+                case Tokens.Unknown _ -> refuse(EtcdError.INVALID_AUTH_TOKEN);
+                case Tokens.Later _ -> refuseUnlessBehind(EtcdError.INVALID_AUTH_TOKEN);
             }
         }
 

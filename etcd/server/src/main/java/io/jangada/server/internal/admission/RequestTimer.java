@@ -157,7 +157,7 @@ public final class RequestTimer implements Timing.Source {
                 timelines.wanted(call,
                         timeline -> client.accept(KeptTrace.withError(timeline.json(), status)));
             } else if (isForConsole) {
-                timelines.wanted(call, ignored -> {});
+                timelines.wanted(call, _ -> {});
             }
         }
 
@@ -190,7 +190,7 @@ public final class RequestTimer implements Timing.Source {
 
         private long requestCount() {
             return switch (request) {
-                case PutRequest ignored -> 1;
+                case PutRequest _ -> 1;
                 case TxnRequest txn ->
                     response instanceof TxnResponse done && done.getSucceeded()
                             ? txn.getSuccessCount()

@@ -27,7 +27,7 @@ public final class Allowance {
     private static final int COPIES = 3;
 
     private final EtcdError refusal;
-    private LongConsumer growth = bytes -> {};
+    private LongConsumer growth = _ -> {};
     private long leftBytes;
     /**
      * The limit for key-values that stay in memory until the request ends. Key-values that are

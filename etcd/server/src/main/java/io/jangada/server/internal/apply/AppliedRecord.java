@@ -87,7 +87,7 @@ public final class AppliedRecord {
             return version;
         }
         ByteBuffer in = stored.asReadOnlyByteBuffer();
-        var ignored = read(in);
+        var _ = read(in);
         return in.hasRemaining() ? UNKNOWN_VERSION : version;
     }
 

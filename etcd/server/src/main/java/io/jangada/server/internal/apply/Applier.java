@@ -282,7 +282,7 @@ public final class Applier implements StateMachine<ApplyResult> {
             return new ApplyResult.Rejected(rejected.error());
         } catch (MvccException refused) {
             return new ApplyResult.Rejected(error(refused));
-        } catch (InvalidProtocolBufferException malformed) {
+        } catch (InvalidProtocolBufferException _) {
             rules.requireKnown(entry); // It may exceed only version 1's nesting limit.
             allowance = Allowance.unlimited();
             return new ApplyResult.Rejected(EtcdError.NOT_CAPABLE);
@@ -298,7 +298,7 @@ public final class Applier implements StateMachine<ApplyResult> {
         }
         data.copyTo(bytes, 0);
         CodedInputStream in = CodedInputStream.newInstance(bytes, 0, data.size());
-        int ignored = in.setRecursionLimit(rules.depthMax());
+        int _ = in.setRecursionLimit(rules.depthMax());
         InternalRaftRequest request = InternalRaftRequest.parser().parseFrom(in);
         in.checkLastTagWas(0);
         return request;
@@ -328,10 +328,10 @@ public final class Applier implements StateMachine<ApplyResult> {
     /** The error that a client gets for {@code refused}. */
     public static EtcdError error(MvccException refused) {
         return switch (refused) {
-            case CompactedException ignored -> EtcdError.COMPACTED;
-            case FutureRevisionException ignored -> EtcdError.FUTURE_REVISION;
-            case LeaseNotFoundException ignored -> EtcdError.LEASE_NOT_FOUND;
-            case LeaseExistsException ignored -> EtcdError.LEASE_EXISTS;
+            case CompactedException _ -> EtcdError.COMPACTED;
+            case FutureRevisionException _ -> EtcdError.FUTURE_REVISION;
+            case LeaseNotFoundException _ -> EtcdError.LEASE_NOT_FOUND;
+            case LeaseExistsException _ -> EtcdError.LEASE_EXISTS;
         };
     }
 
@@ -483,7 +483,7 @@ public final class Applier implements StateMachine<ApplyResult> {
      * it raises the alarm for member ID 0, the whole cluster (etcd: CompactHashCheck). */
     private MessageLite report(ApplyBatch batch, CorruptReport report, List<Runnable> effects) {
         CorruptCheck check = HashChecks.check(batch, report)
-                .filter(known -> report.getHashesCount() <= HashChecks.HASHES_MAX)
+                .filter(_ -> report.getHashesCount() <= HashChecks.HASHES_MAX)
                 .orElseThrow(() -> new RequestRejected(EtcdError.NOT_CAPABLE));
         List<CorruptReport> reports = HashChecks.add(batch, report);
         if (!check.getWithoutAlarm()) {
@@ -566,7 +566,7 @@ public final class Applier implements StateMachine<ApplyResult> {
     public void restore(AppliedState at, InputStream in) throws IOException {
         store.restore(in);
         recoverFromStore();
-        commit(batch -> at);
+        commit(_ -> at);
         store.persist();
         observer.restored();
     }

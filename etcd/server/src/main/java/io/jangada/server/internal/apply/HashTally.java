@@ -43,7 +43,7 @@ public record HashTally(Set<Long> differing, Set<Long> agreeing, boolean isSplit
         for (CorruptReport report : reports) {
             for (CorruptHash hash : report.getHashesList()) {
                 hashesByState
-                        .computeIfAbsent(hashedState(subject, hash), ignored -> new TreeMap<>())
+                        .computeIfAbsent(hashedState(subject, hash), _ -> new TreeMap<>())
                         .put(report.getMemberID(), hash);
             }
         }

@@ -56,7 +56,7 @@ final class MemberChanges {
         }
         try {
             return Optional.of(Member.parseFrom(attachment.asByteBuffer()));
-        } catch (InvalidProtocolBufferException malformed) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }

@@ -125,7 +125,7 @@ public final class RangeReader {
      */
     public static void measure(ReadView view, RangeRequest request, Allowance allowance) {
         if (selects(request)) {
-            var ignored = read(Source.of(view), request, allowance);
+            var _ = read(Source.of(view), request, allowance);
             return;
         }
         long limit = fetched(request);
@@ -273,9 +273,9 @@ public final class RangeReader {
     private static <T> T checked(Supplier<T> read) {
         try {
             return read.get();
-        } catch (CompactedException ignored) {
+        } catch (CompactedException _) {
             throw new RequestRejected(EtcdError.COMPACTED);
-        } catch (FutureRevisionException ignored) {
+        } catch (FutureRevisionException _) {
             throw new RequestRejected(EtcdError.FUTURE_REVISION);
         }
     }

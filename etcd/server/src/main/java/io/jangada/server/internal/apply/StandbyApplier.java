@@ -238,7 +238,7 @@ final class StandbyApplier {
         }
         for (long id : leases.getEndedList()) {
             WriteTxn txn = batch.begin();
-            if (txn.lease(id).isPresent() && txn.revokeLease(id, key -> false)) {
+            if (txn.lease(id).isPresent() && txn.revokeLease(id, _ -> false)) {
                 later.accept(observer -> observer.leaseRevoked(id));
             }
             txn.commit();

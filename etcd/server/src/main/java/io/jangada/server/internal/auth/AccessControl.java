@@ -62,10 +62,10 @@ public final class AccessControl {
         switch (resolve(credential, state)) {
             case Tokens.Known(Caller caller) -> refusal(state, caller, RequestNeeds.ANY_USER)
                     .ifPresentOrElse(refused, () -> known.accept(caller));
-            case Tokens.Later ignored when mayWait -> barrier.await(
+            case Tokens.Later _ when mayWait -> barrier.await(
                     () -> identify(credential, false, known, refused), refused);
-            case Tokens.Later ignored -> refused.accept(EtcdError.INVALID_AUTH_TOKEN);
-            case Tokens.Unknown ignored -> refused.accept(EtcdError.INVALID_AUTH_TOKEN);
+            case Tokens.Later _ -> refused.accept(EtcdError.INVALID_AUTH_TOKEN);
+            case Tokens.Unknown _ -> refused.accept(EtcdError.INVALID_AUTH_TOKEN);
         }
     }
 
@@ -105,7 +105,7 @@ public final class AccessControl {
     /** The caller that {@code credential} names in {@code state}; without a credential, {@link Caller#ANONYMOUS}. Any thread. */
     public Tokens.Named resolve(Credential credential, AuthState state) {
         return switch (credential) {
-            case Credential.None ignored -> new Tokens.Known(Caller.ANONYMOUS);
+            case Credential.None _ -> new Tokens.Known(Caller.ANONYMOUS);
             case Credential.Token(String text) -> tokens.resolve(text, state.revision());
             case Credential.CommonName(String user) ->
                 new Tokens.Known(new Caller(user, state.revision()));

@@ -88,7 +88,7 @@ public final class AuthState {
         User user = users.get(name);
         return user == null
                 ? Optional.empty()
-                : Optional.of(grants.computeIfAbsent(name, ignored -> grantsOf(user)));
+                : Optional.of(grants.computeIfAbsent(name, _ -> grantsOf(user)));
     }
 
     private Grants grantsOf(User user) {
@@ -136,7 +136,7 @@ public final class AuthState {
     /** The state without the role. All users lose it. */
     AuthState withoutRole(String name) {
         TreeMap<String, User> left = new TreeMap<>(users);
-        left.replaceAll((ignored, user) -> user.getRolesList().contains(name)
+        left.replaceAll((_, user) -> user.getRolesList().contains(name)
                 ? withoutRole(user, name)
                 : user);
         return new AuthState(enabled, revision + 1, left, with(roles, name, null));

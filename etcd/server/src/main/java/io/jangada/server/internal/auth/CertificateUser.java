@@ -28,7 +28,7 @@ public final class CertificateUser {
             return chain.length > 0 && chain[0] instanceof X509Certificate certificate
                     ? CertificateNames.commonName(certificate).or(() -> Optional.of(""))
                     : Optional.empty();
-        } catch (SSLPeerUnverifiedException none) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }

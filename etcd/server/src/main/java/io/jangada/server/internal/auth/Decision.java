@@ -28,9 +28,9 @@ final class Decision {
             return GRANTED;
         }
         return switch (need) {
-            case Need.Nothing ignored -> GRANTED;
-            case Need.AnyUser ignored -> requireName(caller);
-            case Need.Root ignored -> requireRoot(state, caller);
+            case Need.Nothing _ -> GRANTED;
+            case Need.AnyUser _ -> requireName(caller);
+            case Need.Root _ -> requireRoot(state, caller);
             case Need.Self(String user) ->
                 user.equals(caller.user()) ? requireName(caller) : requireRoot(state, caller);
             case Need.OwnRole(String role) ->

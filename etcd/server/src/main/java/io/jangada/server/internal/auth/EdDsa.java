@@ -60,7 +60,7 @@ final class EdDsa {
                 signature.initVerify(key);
                 signature.update(input);
                 return signature.verify(signed.decode());
-            } catch (SignatureException malformed) {
+            } catch (SignatureException _) {
                 return false;
             } catch (GeneralSecurityException unfit) {
                 throw new JOSEException(unfit.getMessage(), unfit);

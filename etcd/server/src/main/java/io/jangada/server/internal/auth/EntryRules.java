@@ -29,12 +29,12 @@ final class EntryRules {
             rules.put(field(client).getNumber(), RequestNeeds::of);
         }
         // The member that proposed it has checked the password, and the revision in the header is checked separately.
-        rules.put(field("authenticate").getNumber(), ignored -> NOTHING);
+        rules.put(field("authenticate").getNumber(), _ -> NOTHING);
         // Only members propose these entries, on their own behalf.
         for (String members : List.of("lease_checkpoint", "cluster_version_set",
                 "cluster_member_attr_set", "downgrade_info_set", "downgrade_version_test",
                 "corrupt_check", "corrupt_report", "version_raise", "quota_grace_set")) {
-            rules.put(field(members).getNumber(), ignored -> NOTHING);
+            rules.put(field(members).getNumber(), _ -> NOTHING);
         }
         return Map.copyOf(rules);
     }

@@ -67,7 +67,7 @@ final class EtcdRules {
         }
         try {
             return Optional.of(ByteString.copyFrom(Base64.getDecoder().decode(text)));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

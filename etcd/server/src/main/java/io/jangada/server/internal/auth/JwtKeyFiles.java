@@ -36,7 +36,7 @@ final class JwtKeyFiles {
         try {
             PrivateKey key = KeyDecoder.privateKey(last(file, PemBlock::isPrivateKey)
                     .orElseThrow(() -> new ConfigException(flag + file + " has no private key")));
-            var ignored = publicHalf(key); // Refuses the kinds of key that cannot sign tokens.
+            var _ = publicHalf(key); // Refuses the kinds of key that cannot sign tokens.
             return key;
         } catch (IOException | RuntimeException unusable) {
             throw cannotRead(flag, file, unusable);

@@ -231,7 +231,7 @@ public final class JwtTokens implements Tokens {
             boolean counts = (expires == null || now.isBefore(expires.toInstant()))
                     && (begins == null || !now.isBefore(begins.toInstant()));
             return counts ? Optional.of(claims) : Optional.empty();
-        } catch (ParseException | JOSEException | IllegalStateException malformed) {
+        } catch (ParseException | JOSEException | IllegalStateException _) {
             return Optional.empty();
         }
     }

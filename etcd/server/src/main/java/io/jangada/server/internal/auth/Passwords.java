@@ -187,14 +187,14 @@ public final class Passwords implements AutoCloseable {
 
     private void stopWaiting(String address) {
         synchronized (busyUntilNanos) {
-            waiting.computeIfPresent(address, (ignored, count) -> count == 1 ? null : count - 1);
+            waiting.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
         }
     }
 
     /** Removes a check from the count of {@code guesser}. */
     private void uncount(Guesser guesser) {
         synchronized (busyUntilNanos) {
-            busyUntilNanos.computeIfPresent(guesser, (ignored, until) -> until - NANOS_PER_CHECK);
+            busyUntilNanos.computeIfPresent(guesser, (_, until) -> until - NANOS_PER_CHECK);
         }
     }
 
@@ -225,7 +225,7 @@ public final class Passwords implements AutoCloseable {
                 }
             });
             return true;
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }

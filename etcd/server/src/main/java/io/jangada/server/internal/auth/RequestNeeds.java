@@ -50,7 +50,7 @@ final class RequestNeeds {
             case TxnRequest txn -> KvNeeds.of(txn);
             case WatchRequest watch -> watch(watch);
             case WatchCreateRequest create -> watch(create);
-            case LeaseGrantRequest ignored -> ANY_USER;
+            case LeaseGrantRequest _ -> ANY_USER;
             case LeaseRevokeRequest revoke -> KvNeeds.ofLease(revoke.getID());
             case LeaseKeepAliveRequest renewal -> KvNeeds.ofLease(renewal.getID());
             case LeaseTimeToLiveRequest timeToLive -> timeToLive(timeToLive);

@@ -50,11 +50,11 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
 
     /** Runs {@code action} when the call is over, on the thread that ends it. */
     public void whenOver(Runnable action) {
-        lifetime.addListener(over -> action.run(), Runnable::run);
+        lifetime.addListener(_ -> action.run(), Runnable::run);
     }
 
     /** Runs {@code action} when the member begins a clean stop, or at once if it has begun one. */
     public void whenDraining(Runnable action) {
-        drain.addListener(begun -> action.run(), Runnable::run);
+        drain.addListener(_ -> action.run(), Runnable::run);
     }
 }

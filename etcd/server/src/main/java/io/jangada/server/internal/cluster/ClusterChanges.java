@@ -92,13 +92,13 @@ public final class ClusterChanges {
             handOver(change, answer, deadlineNanos);
             return;
         }
-        var ignored = begin(change).whenComplete((result, failure) -> {
+        var _ = begin(change).whenComplete((result, failure) -> {
             if (failure != null) {
                 answer.failed(EtcdError.STOPPED);
                 return;
             }
             switch (result) {
-                case ChangeResult.Done done -> answer.done(members());
+                case ChangeResult.Done _ -> answer.done(members());
                 case ChangeResult.Unknown unknown ->
                     answer.failed(unknown.cause() == UnknownCause.STOPPED
                             ? EtcdError.STOPPED
@@ -112,7 +112,7 @@ public final class ClusterChanges {
     /* A leader that removes itself might not learn that the removal is committed, and could not answer. So it transfers the leadership
      * first, and its successor removes it. */
     private void handOver(ClusterChange change, Answer answer, long deadlineNanos) {
-        var ignored = GroupInternals.of(member.node()).handOver().thenAcceptAsync(isPossible -> {
+        var _ = GroupInternals.of(member.node()).handOver().thenAcceptAsync(isPossible -> {
             RaftStatus status = member.node().status();
             if (status.stopped()) {
                 answer.failed(EtcdError.STOPPED);

@@ -25,13 +25,13 @@ record ClusterRules(boolean isStrict, int learnersMax) {
                 .findAny();
         return switch (change) {
             case ClusterChange.Add add -> refusal(add, members, connected);
-            case ClusterChange.Remove remove -> named.isEmpty()
+            case ClusterChange.Remove _ -> named.isEmpty()
                     ? Optional.of(EtcdError.MEMBER_NOT_FOUND)
                     : refusal(named.get(), members, connected);
             case ClusterChange.Update update -> named.isEmpty()
                     ? Optional.of(EtcdError.MEMBER_NOT_FOUND)
                     : uniqueAddresses(update, members);
-            case ClusterChange.Promote promote -> named.isEmpty()
+            case ClusterChange.Promote _ -> named.isEmpty()
                     ? Optional.of(EtcdError.MEMBER_NOT_FOUND)
                     : promotion(named.get(), members);
         };

@@ -110,7 +110,7 @@ public final class ClusterVersion {
         if (decides && lowest.getAsInt() > stored) {
             member.readIndex(RequestContext.NONE, member.loop(),
                     () -> maybeRaise(this::start, this::start),
-                    refusal -> start());
+                    _ -> start());
         } else {
             start();
         }

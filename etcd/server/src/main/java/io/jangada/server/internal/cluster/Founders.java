@@ -32,7 +32,7 @@ record Founders(Map<Long, Long> numbers) {
     /** {@code members}, before any of them has drawn a number. */
     static Founders of(Collection<Long> members) {
         return new Founders(members.stream().sorted().limit(COUNT_MAX)
-                .collect(Collectors.toMap(id -> id, id -> UNKNOWN)));
+                .collect(Collectors.toMap(id -> id, _ -> UNKNOWN)));
     }
 
     /** These founders with a number for {@code member}, unless it has one or is no founder. */

@@ -193,7 +193,7 @@ public final class Origin {
     /* The members of one etcd stop at different entries, so they may list different founders. */
     private boolean hasSameBeginning(Origin other) {
         return !founders.contradicts(other.founders) && switch (source) {
-            case Snapshot ignored -> source.equals(other.source)
+            case Snapshot _ -> source.equals(other.source)
                     && founders.numbers().keySet().equals(other.founders.numbers().keySet());
             case Etcd own -> other.source instanceof Etcd theirs
                     && !wentOn(own, founders, theirs) && !wentOn(theirs, other.founders, own);
@@ -243,7 +243,7 @@ public final class Origin {
         try {
             return Optional.of(read(encoded.asByteBuffer()))
                     .filter(origin -> origin.encode().equals(encoded));
-        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -284,7 +284,7 @@ public final class Origin {
                 "restored from the snapshot with hash %x at revision %s".formatted(hash, revision)
                         + (bump.revisions() == 0 ? "" : " + " + bump.revisions())
                         + (bump.markCompacted() ? " (compacted)" : "");
-            case Etcd ignored -> "imported from etcd";
+            case Etcd _ -> "imported from etcd";
         };
     }
 }

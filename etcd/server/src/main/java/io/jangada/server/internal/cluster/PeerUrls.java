@@ -30,7 +30,7 @@ public record PeerUrls(List<ServerUrl> urls) {
                 throw new RequestRejected(EtcdError.MEMBER_BAD_URLS);
             }
             return all;
-        } catch (ConfigException malformed) {
+        } catch (ConfigException _) {
             throw new RequestRejected(EtcdError.MEMBER_BAD_URLS);
         }
     }

@@ -46,7 +46,7 @@ public final class VoterPromotion {
             List<Long> joining = joining(status.confState().learners());
             if (!joining.isEmpty()) {
                 isOpen = true;
-                var ignored = member.node().coreStatus().whenComplete((core, failure) -> member
+                var _ = member.node().coreStatus().whenComplete((core, failure) -> member
                         .loop().execute(() -> promote(joining, core, failure)));
             }
         }
@@ -77,8 +77,8 @@ public final class VoterPromotion {
             Progress progress = core.progress().get(id);
             if (progress != null && progress.isRecentActive() && isNear(id, core)) {
                 isOpen = true;
-                var ignored = member.node().membership().promote(id)
-                        .whenComplete((result, failed) -> member.loop()
+                var _ = member.node().membership().promote(id)
+                        .whenComplete((result, _) -> member.loop()
                                 .execute(() -> promoted(id, result)));
                 return;
             }

@@ -61,7 +61,7 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
         List<CompletableFuture<JsonObject>> asked = new ArrayList<>();
         members.forEach(member -> asked.add(figures(member.getID())));
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(ignored -> {
+                .thenApply(_ -> {
                     JsonArray rows = new JsonArray();
                     for (int i = 0; i < asked.size(); i++) {
                         rows.add(json(members.get(i), asked.get(i).join()));
@@ -79,15 +79,15 @@ record ClusterFigures(MemberFigures own, Peers peers, ClusterEvents events) {
         return peers.ask(member, new ServerQuestion.Figures().encode(), PATIENCE)
                 .thenApply(result -> switch (result) {
                     case AskResult.Answered(Bytes answer) -> parsed(answer);
-                    case AskResult.Refused ignored -> new JsonObject();
-                    case AskResult.Unknown ignored -> new JsonObject();
+                    case AskResult.Refused _ -> new JsonObject();
+                    case AskResult.Unknown _ -> new JsonObject();
                 });
     }
 
     private static JsonObject parsed(Bytes answer) {
         try {
             return JsonParser.parseString(answer.toUtf8()).getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException malformed) {
+        } catch (JsonParseException | IllegalStateException _) {
             return new JsonObject();
         }
     }

@@ -51,7 +51,7 @@ public final class Console {
     /** The starting thread writes it once; any thread reads it. */
     private volatile Supplier<JsonObject> health = JsonObject::new;
     /** The starting thread writes it once; any thread reads it. */
-    private volatile Function<String, Optional<String>> clients = order -> Optional.empty();
+    private volatile Function<String, Optional<String>> clients = _ -> Optional.empty();
 
     /** Receives an answer. One of its methods is called, once, by any thread. */
     public interface Answer {
@@ -191,7 +191,7 @@ public final class Console {
     }
 
     private static void send(CompletableFuture<String> coming, Answer answer) {
-        var ignored = coming.whenComplete((text, failure) -> {
+        var _ = coming.whenComplete((text, failure) -> {
             if (failure == null) {
                 answer.json(text);
             } else {

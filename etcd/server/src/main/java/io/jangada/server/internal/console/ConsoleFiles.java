@@ -28,8 +28,8 @@ public final class ConsoleFiles {
      * files stay readable when an upgrade removes or replaces the jars.
      */
     public ConsoleFiles() {
-        var unusedPage = find("index.html");
-        var unusedChart = find("uPlot.min.css");
+        var _ = find("index.html");
+        var _ = find("uPlot.min.css");
     }
 
     /** A file with the value of its header {@code Content-Type}. The content must not be changed. */

@@ -38,7 +38,7 @@ record LastElection(LocalMember member, GroupInternals group, Peers peers) {
         Map<Long, CompletableFuture<List<ElectionStep>>> asked = new TreeMap<>();
         member.status().confState().voters().forEach(voter -> asked.put(voter, steps(voter)));
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-                .thenApply(ignored -> {
+                .thenApply(_ -> {
                     Map<Long, List<ElectionStep>> recorded = new TreeMap<>();
                     asked.forEach((voter, steps) -> recorded.put(voter, steps.join()));
                     return ElectionStory.last(recorded).map(this::json).orElseGet(JsonObject::new);
@@ -69,7 +69,7 @@ record LastElection(LocalMember member, GroupInternals group, Peers peers) {
         try {
             List<ElectionStep> steps = new Gson().fromJson(answer.toUtf8(), STEPS);
             return steps.stream().filter(step -> Objects.nonNull(step.kind())).toList();
-        } catch (JsonParseException malformed) {
+        } catch (JsonParseException _) {
             return List.of();
         }
     }

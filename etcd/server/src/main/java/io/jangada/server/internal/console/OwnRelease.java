@@ -22,7 +22,7 @@ final class OwnRelease {
                 descriptor.load(in);
             }
             return descriptor.getProperty("version", "");
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -50,7 +50,7 @@ final class Times {
 
     private static void add(Map<String, long[]> counts, Map<String, Double> least, String label,
             ClassicHistogramBuckets buckets) {
-        long[] sums = counts.computeIfAbsent(label, ignored -> new long[buckets.size()]);
+        long[] sums = counts.computeIfAbsent(label, _ -> new long[buckets.size()]);
         for (int i = 0; i < Math.min(sums.length, buckets.size()); i++) {
             sums[i] += buckets.getCount(i);
         }

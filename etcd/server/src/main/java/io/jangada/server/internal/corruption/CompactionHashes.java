@@ -53,13 +53,13 @@ final class CompactionHashes {
         unfinished.incrementAndGet();
         ReadView view = store.view();
         CompletableFuture<KvHash> hash = last.handleAsync(
-                (ignored, failed) -> view.hashKvBefore(revision, before), readers);
+                (_, _) -> view.hashKvBefore(revision, before), readers);
         last = hash;
         hashes.put(revision, hash);
         while (hashes.size() > HashReporter.COMPACTIONS_MAX) {
             hashes.pollFirstEntry();
         }
-        var ignored = hash.whenComplete((made, failed) -> {
+        var _ = hash.whenComplete((_, failed) -> {
             view.close();
             unfinished.decrementAndGet();
             if (failed != null) {

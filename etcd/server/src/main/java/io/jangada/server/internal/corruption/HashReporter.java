@@ -76,7 +76,7 @@ final class HashReporter {
                 }
             });
             taken = true;
-        } catch (RejectedExecutionException busy) {
+        } catch (RejectedExecutionException _) {
             LOGGER.warn(
                     "this member skipped computing its hash for a corruption check, because too many reads are queued");
         } finally {

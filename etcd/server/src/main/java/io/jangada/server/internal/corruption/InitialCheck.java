@@ -66,7 +66,7 @@ final class InitialCheck {
          * snapshot, and get no answer.
          */
         member.readIndex(() -> member.loop().execute(this::ask),
-                refusal -> member.loop().execute(this::notAsked));
+                _ -> member.loop().execute(this::notAsked));
     }
 
     private void ask() {

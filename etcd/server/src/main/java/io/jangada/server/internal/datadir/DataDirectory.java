@@ -238,7 +238,7 @@ public final class DataDirectory implements AutoCloseable {
                     .allMatch(file -> file.equals(directory)
                             || !String.valueOf(file.getFileName()).startsWith("member"))
                     && (Files.notExists(directory) || hasNoMember(directory));
-        } catch (NoSuchFileException ignored) {
+        } catch (NoSuchFileException _) {
             return true;
         } catch (IOException failed) {
             throw unusable(dataDir, failed);

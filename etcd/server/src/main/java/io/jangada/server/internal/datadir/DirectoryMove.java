@@ -177,7 +177,7 @@ public final class DirectoryMove {
     public static List<Path> contents(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.sorted().toList();
-        } catch (NoSuchFileException none) {
+        } catch (NoSuchFileException _) {
             return List.of();
         } catch (UncheckedIOException failed) {
             throw failed.getCause();

@@ -72,7 +72,7 @@ public final class Quarantine implements RebuildSteps {
     public static Quarantine recorded(Path directory) throws IOException {
         Quarantine recorded = new Quarantine(directory);
         if (recorded.file.exists()) {
-            String ignored = recorded.read();
+            String _ = recorded.read();
         }
         return recorded;
     }

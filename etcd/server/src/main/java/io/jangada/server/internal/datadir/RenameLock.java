@@ -76,7 +76,7 @@ public final class RenameLock implements DirectoryLock {
         try {
             named.tryLock();
             throw new DirectoryLockedException(directory);
-        } catch (OverlappingFileLockException sameFile) {
+        } catch (OverlappingFileLockException _) {
             return named;
         } catch (IOException failed) {
             named.close();

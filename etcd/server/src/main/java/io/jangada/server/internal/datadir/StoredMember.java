@@ -70,7 +70,7 @@ public final class StoredMember {
             throws IOException {
         try (MvccStore store = MvccStore
                 .open(RocksBackend.open(database, Sizes.ofProcess().database(),
-                        ignored -> {}, ignored -> {}, Applier::check))) {
+                        _ -> {}, _ -> {}, Applier::check))) {
             store.defragment();
         } catch (RuntimeException failed) {
             throw new IOException("failed to defragment the database of member "

@@ -144,7 +144,7 @@ public final class Registry {
             if (size > 0) {
                 return size;
             }
-        } catch (NumberFormatException ignored) {
+        } catch (NumberFormatException _) {
             // The value is invalid; the exception follows below.
         }
         throw new DiscoveryException(

@@ -101,7 +101,7 @@ final class RegistryClient implements AutoCloseable {
     private static void requireNetty() {
         try {
             Class.forName("io.grpc.netty.GrpcHttp2ConnectionHandler");
-        } catch (LinkageError tooOld) {
+        } catch (LinkageError _) {
             throw JarCheck.tooOld(ByteToMessageDecoder.class, "what gRPC's client needs",
                     "Netty 4.2.17", "io.netty:netty-bom");
         } catch (ClassNotFoundException _) {
@@ -126,7 +126,7 @@ final class RegistryClient implements AutoCloseable {
     }
 
     void put(String key, String value) throws DiscoveryException {
-        var ignored = ask(open -> inTime(KVGrpc.newBlockingStub(open))
+        var _ = ask(open -> inTime(KVGrpc.newBlockingStub(open))
                 .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8(value)).build()));
     }
@@ -243,7 +243,7 @@ final class RegistryClient implements AutoCloseable {
         connection = null;
         channel = null;
         if (open != null) {
-            var ignored = open.shutdownNow();
+            var _ = open.shutdownNow();
         }
     }
 }

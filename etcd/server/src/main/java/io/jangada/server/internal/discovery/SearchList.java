@@ -26,7 +26,7 @@ record SearchList(List<String> domains, int dots) {
         try {
             return parse(Files.readAllLines(Path.of("/etc/resolv.conf"),
                     StandardCharsets.ISO_8859_1));
-        } catch (IOException absent) {
+        } catch (IOException _) {
             return new SearchList(List.of(), 1);
         }
     }
@@ -42,7 +42,7 @@ record SearchList(List<String> domains, int dots) {
                 case "search", "domain" -> domains = rest;
                 case "options" -> dots = rest.stream().filter(one -> one.matches("ndots:\\d{1,9}"))
                         .mapToInt(one -> Math.min(DOTS_MAX, Integer.parseInt(one.substring(6))))
-                        .reduce(dots, (before, next) -> next);
+                        .reduce(dots, (_, next) -> next);
                 default -> {
                 }
             }

@@ -64,7 +64,7 @@ public final class SrvRecords {
      * @throws DiscoveryException if there is no record
      */
     public List<String> clientUrls() throws DiscoveryException {
-        return urls("etcd-client", any -> true);
+        return urls("etcd-client", _ -> true);
     }
 
     private List<String> urls(String service, Predicate<HostPort> isTaken)
@@ -140,7 +140,7 @@ public final class SrvRecords {
                 }
             }
             return List.copyOf(targets);
-        } catch (NameNotFoundException ignored) {
+        } catch (NameNotFoundException _) {
             return List.of();
         } finally {
             context.close();

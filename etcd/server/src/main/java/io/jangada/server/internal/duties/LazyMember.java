@@ -88,7 +88,7 @@ public final class LazyMember {
             caughtUp.set(null);
             group.lazy(true);
         } else {
-            CompletableFuture<?> unusedEnd = endLaziness();
+            CompletableFuture<?> _ = endLaziness();
         }
         loop.schedule(() -> look(isWatched), PERIOD_NANOS);
     }
@@ -118,6 +118,6 @@ public final class LazyMember {
     private void catchUp(CompletableFuture<Boolean> done) {
         group.lazy(caughtUp.get() == null); // Lazy again, if a period has ended meanwhile.
         loop.schedule(() -> done.complete(false), CATCH_UP_NANOS_MAX);
-        CompletableFuture<?> unusedEnd = node.readIndex(loop).thenRun(() -> done.complete(true));
+        CompletableFuture<?> _ = node.readIndex(loop).thenRun(() -> done.complete(true));
     }
 }

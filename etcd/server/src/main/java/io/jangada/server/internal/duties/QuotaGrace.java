@@ -68,7 +68,7 @@ public final class QuotaGrace {
             }
         }
         // A member that lags would decide again what the log has decided.
-        member.readIndex(RequestContext.NONE, member.loop(), this::propose, refusal -> start());
+        member.readIndex(RequestContext.NONE, member.loop(), this::propose, _ -> start());
     }
 
     private static boolean isAllUpgraded(ReadView view) {

@@ -40,8 +40,8 @@ public final class EtcdEntries {
     public EtcdEntries(ServerConfig config, KnownMembers known) {
         long ttlMillis = 3L * config.electionTicks() / 2 * config.heartbeatIntervalMillis();
         this.requests = new EtcdRequests(Math.ceilDiv(ttlMillis, 1_000));
-        this.membership = new EtcdMembership(known, id -> config.maxLearners(),
-                result -> Optional.empty());
+        this.membership = new EtcdMembership(known, _ -> config.maxLearners(),
+                _ -> Optional.empty());
     }
 
     /**
@@ -54,10 +54,10 @@ public final class EtcdEntries {
         EntryId last = new EntryId(0, 0);
         EtcdMembership founders = new EtcdMembership(
                 new KnownMembers(new StoredCluster(List.of(), Set.of(), last)),
-                id -> Integer.MAX_VALUE, result -> Optional.empty());
+                _ -> Integer.MAX_VALUE, _ -> Optional.empty());
         for (Entry entry : entries) {
             if (entry.term() == 1 && entry.type() == EntryType.CONF_CHANGE) {
-                var ignored = founders.apply(data(entry));
+                var _ = founders.apply(data(entry));
                 last = entry.id();
             }
         }

@@ -32,7 +32,7 @@ public record EtcdLog(long clusterId, long memberId, long term, long vote, long 
      * @throws SnapshotRefusedException if there is no log, if it is damaged or begins too late, or if it lacks entries that are committed
      */
     public static EtcdLog read(Path directory, long applied) throws IOException {
-        return read(directory, applied, entry -> true);
+        return read(directory, applied, _ -> true);
     }
 
     /** Reads the log like {@link #read(Path, long)}, but keeps only the entries that {@code filter} accepts. */

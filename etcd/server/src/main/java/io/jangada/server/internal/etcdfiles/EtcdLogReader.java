@@ -182,7 +182,7 @@ final class EtcdLogReader {
         UnknownFieldSet record;
         try {
             record = parse(UnsafeByteOperations.unsafeWrap(frame, 0, bytes));
-        } catch (InvalidProtocolBufferException malformed) {
+        } catch (InvalidProtocolBufferException _) {
             return false;
         }
         int type = (int) number(record, 1);

@@ -64,7 +64,7 @@ final class EtcdMembership {
 
     /** Sets the name and the client URLs of a member, unless it was removed. */
     void publish(ClusterMemberAttrSetRequest request) {
-        members.computeIfPresent(request.getMemberID(), (id, member) -> member.toBuilder()
+        members.computeIfPresent(request.getMemberID(), (_, member) -> member.toBuilder()
                 .setMemberAttributes(request.getMemberAttributes()).build());
     }
 

@@ -132,7 +132,7 @@ final class EtcdRequests {
     /* etcd logs the unknown fields that a client has sent, and ignores them. */
     private static InternalRaftRequest parse(ByteString data) throws EntryRefusedException {
         CodedInputStream in = data.newCodedInput();
-        int ignored = in.setRecursionLimit(Applier.DEPTH_MAX);
+        int _ = in.setRecursionLimit(Applier.DEPTH_MAX);
         try {
             return DiscardUnknownFieldsParser.wrap(InternalRaftRequest.parser()).parseFrom(in);
         } catch (InvalidProtocolBufferException unreadable) {

@@ -89,7 +89,7 @@ final class EtcdSnapFiles {
                 if (known.cluster().applied().index() <= indexMax) {
                     return known;
                 }
-            } catch (EntryRefusedException | JsonParseException | NumberFormatException damaged) {
+            } catch (EntryRefusedException | JsonParseException | NumberFormatException _) {
                 LOGGER.warn(
                         "skipped a corrupt etcd snapshot file during the import, looking for an older one file={}",
                         file);

@@ -52,7 +52,7 @@ record MemberReplay(KnownMembers known, boolean isComplete, boolean isSnapshotCu
         try {
             return entry.type() != EntryType.NORMAL
                     || EtcdRequests.publication(EtcdEntries.data(entry)).isPresent();
-        } catch (EntryRefusedException malformed) {
+        } catch (EntryRefusedException _) {
             return true; // The replay reports it, unless a later entry replaces it.
         }
     }

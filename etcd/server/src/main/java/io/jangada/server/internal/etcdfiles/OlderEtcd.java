@@ -37,9 +37,9 @@ public final class OlderEtcd implements BoltVisitor {
                 FileChannel file = FileChannel.open(to, StandardOpenOption.READ,
                         StandardOpenOption.WRITE)) {
             BoltWriter out = new BoltWriter(file);
-            BoltReader.open(in, in.size()).read(name -> true, new OlderEtcd(out));
+            BoltReader.open(in, in.size()).read(_ -> true, new OlderEtcd(out));
             out.finish();
-            SnapshotEdit.appendSha256(file, bytes -> {});
+            SnapshotEdit.appendSha256(file, _ -> {});
         }
     }
 

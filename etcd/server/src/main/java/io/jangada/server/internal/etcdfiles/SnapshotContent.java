@@ -58,7 +58,7 @@ public record SnapshotContent(FileChannel file, long bytes) {
     /** The revision of the state. This reads the whole history. */
     public long revision() {
         AtomicLong last = new AtomicLong(1);
-        history((key, value) -> last.set(key.getLong()));
+        history((key, _) -> last.set(key.getLong()));
         return Math.max(last.get(), compactRevision());
     }
 
@@ -97,15 +97,15 @@ public record SnapshotContent(FileChannel file, long bytes) {
         Map<String, ByteString> auth = named("auth");
         Users.Builder users = Users.newBuilder().setRevision(number(auth.get("authRevision")))
                 .setEnabled(!auth.getOrDefault("authEnabled", DISABLED).equals(DISABLED));
-        read("authUsers", (key, value) -> users.addUsers(User.parseFrom(value)));
-        read("authRoles", (key, value) -> users.addRoles(Role.parseFrom(value)));
+        read("authUsers", (_, value) -> users.addUsers(User.parseFrom(value)));
+        read("authRoles", (_, value) -> users.addRoles(Role.parseFrom(value)));
         return users.build();
     }
 
     /** Whether a move had closed the cluster: by a fence, or by the read-only roles of an etcd that follows. A restore keeps both. */
     public boolean isClosedByAMove() {
         List<AlarmMember> alarms = new ArrayList<>();
-        read("alarm", (key, value) -> alarms.add(AlarmMember.parseFrom(key)));
+        read("alarm", (key, _) -> alarms.add(AlarmMember.parseFrom(key)));
         return alarms.stream().anyMatch(Fences::isFence)
                 || named("authRoles").keySet().stream()
                         .anyMatch(role -> role.startsWith(StoredStandby.ETCD_MARK));

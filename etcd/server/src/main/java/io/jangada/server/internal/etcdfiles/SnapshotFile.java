@@ -167,7 +167,7 @@ public final class SnapshotFile implements AutoCloseable {
     }
 
     private void visit(BoltVisitor visitor) throws IOException {
-        visit(bucket -> true, visitor);
+        visit(_ -> true, visitor);
     }
 
     private void visit(Predicate<String> buckets, BoltVisitor visitor) throws IOException {

@@ -78,10 +78,10 @@ final class SnapshotStream {
     /** Starts the backup when it is its turn. Does not block. */
     void begin() {
         // The backup has one part in memory at a time. It keeps the turn for that until its call ends.
-        ticket.ask(Lane.LARGE_RESPONSES, PART_BYTES, all.threads(), memory -> {
+        ticket.ask(Lane.LARGE_RESPONSES, PART_BYTES, all.threads(), _ -> {
             try {
                 all.threads().execute(() -> endWith(this::run));
-            } catch (RejectedExecutionException stopped) {
+            } catch (RejectedExecutionException _) {
                 stop();
             }
         });
@@ -147,7 +147,7 @@ final class SnapshotStream {
                     return out.isReady();
                 }
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         throw new InterruptedIOException("the snapshot was cancelled");

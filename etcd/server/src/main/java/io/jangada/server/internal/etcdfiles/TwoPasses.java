@@ -28,7 +28,7 @@ final class TwoPasses {
     private TwoPasses() {}
 
     static void stream(Content content, Parts parts) throws IOException {
-        Pass sizing = new Pass((part, end) -> {});
+        Pass sizing = new Pass((_, _) -> {});
         long bytes = content.write(sizing);
         parts.next(sizing.head, bytes - sizing.head.size());
         Pass sending = new Pass((part, end) -> parts.next(ByteString.copyFrom(part), bytes - end));

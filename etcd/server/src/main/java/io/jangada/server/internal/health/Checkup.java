@@ -84,7 +84,7 @@ public final class Checkup {
                 TimerGrid.delayNanos(clock.nanos(), History.TICK.toNanos()));
         each.run();
         if (ticks == 0) {
-            var unusedEnd = next();
+            var _ = next();
         }
     }
 
@@ -103,7 +103,7 @@ public final class Checkup {
     CompletableFuture<Report> afterTrials() {
         return CompletableFuture.completedFuture(trials)
                 .thenComposeAsync(PeerTrials::nextRound, loop)
-                .thenCompose(ended -> fresh());
+                .thenCompose(_ -> fresh());
     }
 
     private CompletableFuture<Facts> next() {
@@ -122,7 +122,7 @@ public final class Checkup {
 
     private boolean beginReading(CompletableFuture<Facts> next) {
         try {
-            var unusedEnd = CompletableFuture.supplyAsync(reading, background)
+            var _ = CompletableFuture.supplyAsync(reading, background)
                     .whenCompleteAsync((read, failure) -> {
                         isReading = false;
                         if (failure == null) {
@@ -135,7 +135,7 @@ public final class Checkup {
                         observe(next);
                     }, loop);
             isReading = true;
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
         return true;

@@ -56,8 +56,8 @@ public final class FormerPeers {
     }
 
     private void ask(HostPort address) {
-        var unusedEnd = inquiry.apply(address).thenApply(Optional::of)
-                .exceptionally(silent -> Optional.empty())
+        var _ = inquiry.apply(address).thenApply(Optional::of)
+                .exceptionally(_ -> Optional.empty())
                 .thenAcceptAsync(reply -> ended(address, reply.flatMap(Occupant::of)), loop);
     }
 

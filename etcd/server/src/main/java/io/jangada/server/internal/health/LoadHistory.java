@@ -79,7 +79,7 @@ final class LoadHistory {
             longWaitsSinceNanos.remove(counts.lane());
             return;
         }
-        long sinceNanos = longWaitsSinceNanos.computeIfAbsent(counts.lane(), ignored -> nowNanos);
+        long sinceNanos = longWaitsSinceNanos.computeIfAbsent(counts.lane(), _ -> nowNanos);
         if (nowNanos - sinceNanos >= LASTING.toNanos()) {
             slow.put(counts.lane(), new Slow(nowNanos, counts));
         }

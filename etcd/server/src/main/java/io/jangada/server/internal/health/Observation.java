@@ -75,7 +75,7 @@ final class Observation {
         RaftStatus status = member.status();
         long nowNanos = member.nanos();
         if (status.isLeader()) {
-            var unusedEnd = member.node().coreStatus()
+            var _ = member.node().coreStatus()
                     .thenAcceptAsync(core -> lacking = lacking(core), member.loop());
         } else {
             lacking = Map.of();

@@ -67,13 +67,13 @@ final class PeerTrials {
                     tcp::tryConnection);
         }
         return new PeerTrials(loop, List::of,
-                peer -> CompletableFuture.completedFuture(Optional.empty()));
+                _ -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
     /** Runs a round after each {@link #INTERVAL}, until the loop ends. */
     void repeat() {
         loop.schedule(() -> {
-            var unusedEnd = nextRound();
+            var _ = nextRound();
             repeat();
         }, INTERVAL.toNanos());
     }
@@ -110,7 +110,7 @@ final class PeerTrials {
         loop.schedule(() -> round.complete(null), PATIENCE.toNanos());
         List<Link> open = links.get();
         failures.keySet().retainAll(open);
-        var unusedEnd = CompletableFuture
+        var _ = CompletableFuture
                 .allOf(open.stream().filter(link -> !underWay.contains(link))
                         .map(this::tryTwice).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> round.complete(null));

@@ -146,7 +146,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
                             lineage(all), objects(all, "health").map(Report::finding).toList(),
                             objects(all, "certificates").map(Report::expiry).toList()));
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException
-                | IllegalArgumentException | DateTimeParseException malformed) {
+                | IllegalArgumentException | DateTimeParseException _) {
             return Optional.empty();
         }
     }

@@ -117,7 +117,7 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
     }
 
     private static void send(CompletableFuture<String> coming, StreamObserver<StringValue> out) {
-        var unusedEnd = coming.thenAccept(json -> {
+        var _ = coming.thenAccept(json -> {
             out.onNext(StringValue.of(json));
             out.onCompleted();
         });

@@ -32,8 +32,8 @@ final class ApplyPace {
     }
 
     private void shrinkOnceApplied(Ticket ticket) {
-        var ignored = member.node().read(Consistency.atLeast(member.status().commit()))
-                .whenComplete((result, failure) -> {
+        var _ = member.node().read(Consistency.atLeast(member.status().commit()))
+                .whenComplete((result, _) -> {
                     isStepping.set(false);
                     if (result instanceof ReadResult.Ready) {
                         ticket.shrinkWrites();

@@ -121,7 +121,7 @@ record HeldRanges(List<RangeRequest> returned, List<RangeRequest> deleted,
             entry.take(answer.takenBytes());
             deleted.forEach(range -> RangeReader.measureDeletion(view, range, entry));
             return true;
-        } catch (RequestRejected tooLarge) {
+        } catch (RequestRejected _) {
             return false;
         }
     }

@@ -63,7 +63,7 @@ public final class KvWrites {
                 : WriteCost.ONE;
         new WriteCall(waiting, call).propose(
                 InternalRaftRequest.newBuilder().setPut(request).build(), cost,
-                new Unary<>(call.out(), (applied, revision) -> {
+                new Unary<>(call.out(), (applied, _) -> {
                     PutResponse response = (PutResponse) applied;
                     long own = response.getHeader().getRevision();
                     return response.toBuilder().setHeader(member.header(own)).build();
@@ -109,7 +109,7 @@ public final class KvWrites {
             public void done(MessageLite applied, long revision) {
                 long deleted = ((DeleteRangeResponse) applied).getDeleted();
                 // The keys are deleted. So the client must not get an error that looks like a refusal.
-                ranges.send(call.failingWith(failure -> call.fail(EtcdError.TIMEOUT)),
+                ranges.send(call.failingWith(_ -> call.fail(EtcdError.TIMEOUT)),
                         new LongDeletion(member, access, call.caller(), request, deleted, revision),
                         write.takeMemory(),
                         DeleteRangeResponse.getDefaultInstance());
@@ -165,7 +165,7 @@ public final class KvWrites {
             RangeSize size = view.measure(KeyRange.single(key), RangeOptions.LATEST,
                     Long.MAX_VALUE);
             return size.count() == 0 ? cost : cost.plus(WriteCost.ofReturned(1, size.bytes()));
-        } catch (NotInMemoryException onDisk) {
+        } catch (NotInMemoryException _) {
             return cost; // The size is not worth a reader thread. The transport counts the response when it exists.
         }
     }
@@ -195,7 +195,7 @@ public final class KvWrites {
             call.fail(EtcdError.REQUEST_TOO_LARGE);
         });
         survey(call, Lane.SHORT_READS, attempt,
-                view -> member.readIndex(call.context(), lastAttempt, call::fail));
+                _ -> member.readIndex(call.context(), lastAttempt, call::fail));
     }
 
     private void survey(ScheduledCall<?> call, Lane lane, Attempt attempt,

@@ -48,7 +48,7 @@ public final class LongRanges implements AutoCloseable {
             while (!open.isEmpty() && endNanos - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
             }
-        } catch (InterruptedException ignored) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -73,7 +73,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     }
 
     private void planNext() {
-        ReaderTurn.ask(call, Lane.LONG_READS, reader -> {
+        ReaderTurn.ask(call, Lane.LONG_READS, _ -> {
             try {
                 step(this::plan);
             } catch (NoTurn missing) {
@@ -119,7 +119,7 @@ final class PartedAnswer<T extends Message> implements LongAnswer {
     @Override
     public void next(Consumer<ByteString> part) {
         // The call has its status already. After a failure the part is empty, so that the client sees an incomplete message.
-        ReaderTurn.ask(call.failingWith(failure -> part.accept(ByteString.EMPTY)), Lane.SHORT_READS,
+        ReaderTurn.ask(call.failingWith(_ -> part.accept(ByteString.EMPTY)), Lane.SHORT_READS,
                 reader -> {
                     step(() -> part.accept(pieces.next(Objects.requireNonNull(view))));
                     reader.endOnLoop();

@@ -74,7 +74,7 @@ final class Pieces {
                     "internal error: failed to encode a message into a memory buffer; please report this bug",
                     impossible);
         }
-        var ignored = add(prefix.toByteString());
+        var _ = add(prefix.toByteString());
         left.addAll(message.left);
         bytes += message.bytes;
         planBytes += message.planBytes;

@@ -54,7 +54,7 @@ final class ReadCall<T extends Message> {
         try (ReadView view = call.member().store().viewInMemory()) {
             attempt(view, ReaderTurn.none(call));
             misses.hit();
-        } catch (NotInMemoryException onDisk) {
+        } catch (NotInMemoryException _) {
             misses.miss();
             readIn(Lane.SHORT_READS);
         }

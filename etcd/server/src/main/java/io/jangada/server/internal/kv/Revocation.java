@@ -37,7 +37,7 @@ public record Revocation(LocalMember member, RequestContext call, LeaseRevokeReq
     public void done(MessageLite response, long revision) {
         switch (response) {
             case LeaseRevokePart part -> continueAfter(part.getIndex());
-            case TxnResponse ignored -> continueAfter(member.status().commit());
+            case TxnResponse _ -> continueAfter(member.status().commit());
             default -> answer.done(response, revision);
         }
     }

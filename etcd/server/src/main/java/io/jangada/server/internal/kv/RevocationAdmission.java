@@ -67,7 +67,7 @@ public final class RevocationAdmission {
         }
         try {
             member.shortReaders().execute(() -> measure(member, revocation, admitted, refused));
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException _) {
             refused.accept(EtcdError.TOO_MANY_REQUESTS);
         }
     }
@@ -81,7 +81,7 @@ public final class RevocationAdmission {
             if (!fits(view, lease)) {
                 next.clearLeaseRevoke().setTxn(part(view, lease, partBytesMax));
             }
-        } catch (BackendException unreadable) { // The member stops, and reports that.
+        } catch (BackendException _) { // The member stops, and reports that.
             refused.accept(EtcdError.STOPPED);
             return;
         }

@@ -112,7 +112,7 @@ final class WriteSurvey {
             RangeSize page = RangeReader.measure(view, range, keysMax, PAGE_BYTES);
             measuredRows += SEEK_ROWS + WriteCost.ofScanned(page.count(), page.bytes()).rows();
             return page;
-        } catch (RequestRejected noSuchRevision) {
+        } catch (RequestRejected _) {
             return new RangeSize(0, 0, ByteString.EMPTY, false); // The range may be in the branch that is not taken.
         }
     }

@@ -38,7 +38,7 @@ final class LeaderAnswers {
 
     private static FieldWriter write(LeaderAnswer answer, FieldWriter out) {
         return switch (answer) {
-            case Again ignored -> out.int8(AGAIN);
+            case Again _ -> out.int8(AGAIN);
             case Time(OptionalLong amount) when amount.isEmpty() -> out.int8(NO_LEASE);
             case Time(OptionalLong amount) -> out.int8(TIME).int64(amount.getAsLong());
             case Failed(EtcdError error) -> out.int8(FAILED).bytes(Bytes.utf8(text(error)));
@@ -58,7 +58,7 @@ final class LeaderAnswers {
                 case CHANGED -> new Changed(members(in.rest()));
                 default -> new Failed(EtcdError.TIMEOUT);
             };
-        } catch (MalformedFieldException | IOException malformed) {
+        } catch (MalformedFieldException | IOException _) {
             return new Failed(EtcdError.TIMEOUT);
         }
     }

@@ -82,11 +82,11 @@ public final class LeaderCalls {
          * as well. The first answer counts, even if it comes from the old leader. */
         private void askPeer(int attempt, long leader) {
             Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - member.nanos()));
-            var unusedEnd = peers.ask(leader, encoded, left)
+            var _ = peers.ask(leader, encoded, left)
                     .thenAccept(result -> received(attempt, switch (result) {
                         case AskResult.Answered(Bytes bytes) -> LeaderAnswer.decode(bytes);
-                        case AskResult.Refused ignored -> new LeaderAnswer.Again();
-                        case AskResult.Unknown ignored -> isRepeatable()
+                        case AskResult.Refused _ -> new LeaderAnswer.Again();
+                        case AskResult.Unknown _ -> isRepeatable()
                                 ? new LeaderAnswer.Again()
                                 : new LeaderAnswer.Failed(EtcdError.TIMEOUT);
                     }));

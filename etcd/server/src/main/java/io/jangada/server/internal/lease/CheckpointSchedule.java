@@ -80,7 +80,7 @@ final class CheckpointSchedule {
 
     /** Makes all checkpoints due earlier by {@code nanos}. */
     void advance(long nanos) {
-        dueNanos.replaceAll((id, due) -> due - nanos);
+        dueNanos.replaceAll((_, due) -> due - nanos);
     }
 
     void clear() {

@@ -75,7 +75,7 @@ final class Checkpoints {
             return;
         }
         waitingCount++;
-        waiting.computeIfAbsent(id, ignored -> new ArrayList<>()).add(new Renewal(removed, failed));
+        waiting.computeIfAbsent(id, _ -> new ArrayList<>()).add(new Renewal(removed, failed));
         proposeNext();
     }
 
@@ -120,7 +120,7 @@ final class Checkpoints {
             Runnable committed) {
         isProposing = true;
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        var unusedEnd = outcome.thenAccept(isCommitted -> term.loop().execute(() -> {
+        var _ = outcome.thenAccept(isCommitted -> term.loop().execute(() -> {
             isProposing = false;
             if (isCommitted) {
                 committed.run();
@@ -132,8 +132,8 @@ final class Checkpoints {
         Bytes command = entries.awaitCommit(term.newEntry(grantIndexMax).setLeaseCheckpoint(
                 LeaseCheckpointRequest.newBuilder().addAllCheckpoints(checkpoints)),
                 () -> outcome.complete(true));
-        var ignored = term.member().node().propose(command)
-                .whenComplete((result, failure) -> outcome.complete(false));
+        var _ = term.member().node().propose(command)
+                .whenComplete((_, _) -> outcome.complete(false));
     }
 
     private void removed(long id) {

@@ -80,7 +80,7 @@ final class Expiry {
                 List<Long> round = leases.subList(0, roundSize(leases));
                 term.loop().execute(() -> propose(round, grantIndexMax));
             });
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException _) {
             propose(leases.subList(0, 1), grantIndexMax);
         }
     }
@@ -93,7 +93,7 @@ final class Expiry {
                 left -= RevocationAdmission.keyCount(view, leases.get(count), left);
             }
             return count;
-        } catch (BackendException | IllegalStateException unreadableOrClosed) { // The member stops.
+        } catch (BackendException | IllegalStateException _) { // The member stops.
             return 1;
         }
     }
@@ -105,7 +105,7 @@ final class Expiry {
         var entries = round.stream().filter(queue::contains)
                 .map(lease -> propose(lease, grantIndexMax))
                 .toArray(CompletableFuture<?>[]::new);
-        var ignored = CompletableFuture.allOf(entries).thenRun(() -> term.loop().execute(() -> {
+        var _ = CompletableFuture.allOf(entries).thenRun(() -> term.loop().execute(() -> {
             isInRound = false;
             maybeBeginRound();
         }));
@@ -118,10 +118,10 @@ final class Expiry {
                 term.newEntry(grantIndexMax)
                         .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease)).build(),
                 next -> {
-                    var ignored = member.node().propose(Bytes.wrap(next.toByteArray()))
+                    var _ = member.node().propose(Bytes.wrap(next.toByteArray()))
                             .whenComplete(
-                                    (result, failure) -> hasMore.complete(takeResult(result)));
-                }, refusal -> hasMore.complete(false));
+                                    (result, _) -> hasMore.complete(takeResult(result)));
+                }, _ -> hasMore.complete(false));
         return hasMore.thenAccept(more -> term.loop().execute(() -> {
             if (queue.remove(lease) && more) {
                 queue.add(lease);

@@ -83,7 +83,7 @@ final class LeaseEntries implements LogListener {
     @Override
     public synchronized void truncatedTo(long index) {
         unknownIndex = Math.min(unknownIndex, index);
-        all.forEach(leases -> leases.replaceAll((lease, last) -> Math.min(last, index)));
+        all.forEach(leases -> leases.replaceAll((_, last) -> Math.min(last, index)));
     }
 
     @Override
@@ -99,7 +99,7 @@ final class LeaseEntries implements LogListener {
         }
         try {
             read(index, CodedInputStream.newInstance(command.toByteArray()));
-        } catch (IOException malformed) {
+        } catch (IOException _) {
             missedTo(index);
         }
         if (grants.size() + revocations.size() + checkpoints.size() > LEASES_MAX) {

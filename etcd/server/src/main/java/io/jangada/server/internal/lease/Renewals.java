@@ -116,7 +116,7 @@ final class Renewals {
 
     void begin(Renewal renewal) {
         open.merge(renewal.lease, 1, Integer::sum);
-        var ignored = group.confirmLeader().whenComplete((result, failure) -> {
+        var _ = group.confirmLeader().whenComplete((result, _) -> {
             if (result instanceof ReadResult.Ready) {
                 checkLog(renewal);
             } else {
@@ -133,7 +133,7 @@ final class Renewals {
                     ? entries.mayRevoke(renewal.lease, applied)
                     : entries.mayGrant(renewal.lease, applied)) {
                 term.member().readIndex(() -> term.loop().execute(() -> decide(renewal)),
-                        error -> term.loop().execute(() -> fail(renewal)));
+                        _ -> term.loop().execute(() -> fail(renewal)));
             } else {
                 decide(renewal);
             }
@@ -169,7 +169,7 @@ final class Renewals {
     }
 
     private void close(Renewal renewal) {
-        open.computeIfPresent(renewal.lease, (lease, count) -> count == 1 ? null : count - 1);
+        open.computeIfPresent(renewal.lease, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Gives each lease whose renewal still waits its full time. That promises nothing to the client, so it needs no quorum. */
@@ -178,7 +178,7 @@ final class Renewals {
     }
 
     private void extend(long lease) {
-        var ignored = clock.renew(lease, time.nanos());
+        var _ = clock.renew(lease, time.nanos());
     }
 
     /** Confirms no further renewal. */

@@ -50,7 +50,7 @@ public final class RevocationTurns {
             write.propose(entry, WriteCost.ONE, answer);
             return;
         }
-        ReaderTurn.ask(call, Lane.SHORT_READS, reader -> {
+        ReaderTurn.ask(call, Lane.SHORT_READS, _ -> {
             try (ReadView view = call.member().store().view()) {
                 write.propose(entry, RevocationAdmission.cost(view, request.getID()), answer);
             }

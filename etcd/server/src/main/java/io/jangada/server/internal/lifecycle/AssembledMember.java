@@ -95,7 +95,7 @@ public final class AssembledMember {
                     throw new StartException(String.valueOf(unusable.getMessage()), unusable);
                 }
             }
-            case AuthConfig.Simple ignored -> {
+            case AuthConfig.Simple _ -> {
                 SimpleTokens simple = new SimpleTokens(config.auth().simpleTtl(),
                         shared.threads().clock()::nanos, shared.member()::applied,
                         shared.platform().newRandom());
@@ -169,7 +169,7 @@ public final class AssembledMember {
         }
         shared.restrictions().streams().drain();
         return ports.drain(DRAIN_MAX, shared.platform().workers()::await)
-                .thenCompose(ignored -> stopNow());
+                .thenCompose(_ -> stopNow());
     }
 
     /** Like {@link #stop}, without waiting for open requests. */

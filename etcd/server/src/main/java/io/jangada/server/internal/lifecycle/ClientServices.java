@@ -146,7 +146,7 @@ final class ClientServices implements AutoCloseable {
     private static Function<ServerCall<?, ?>, Optional<String>> commonName(ServerConfig config) {
         return config.tls().users() == TlsConfig.CertificateUse.USER
                 ? call -> CertificateUser.of(call).or(() -> ConsoleCertificate.of(call))
-                : call -> Optional.empty();
+                : _ -> Optional.empty();
     }
 
     List<ServerServiceDefinition> services() {

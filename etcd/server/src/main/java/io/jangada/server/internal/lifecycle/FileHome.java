@@ -172,7 +172,7 @@ final class FileHome implements MemberHome {
                         "timed out closing the database, because reads are still running. This process cannot"
                                 + " reopen the database until those reads finish");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -65,7 +65,7 @@ record FirstStart(ServerConfig config, PeerInquiry inquiry, Joining.Patience pat
                 throw new StartException(String.valueOf(refused.getMessage()), refused);
             }
         } else {
-            DataDirectory.Identity ignored = identity();
+            DataDirectory.Identity _ = identity();
         }
     }
 
@@ -77,7 +77,7 @@ record FirstStart(ServerConfig config, PeerInquiry inquiry, Joining.Patience pat
     private ServerConfig discovered() throws StartException {
         try {
             return switch (config.bootstrap()) {
-                case Bootstrap.InitialCluster ignored -> config;
+                case Bootstrap.InitialCluster _ -> config;
                 case Bootstrap.Registry registry -> config
                         .withInitialCluster(joinRegistry(registry.config()));
                 case Bootstrap.Dns dns -> config.withInitialCluster(new SrvRecords(dns)

@@ -48,7 +48,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(),
                 desk::answerPeer, console.attach(member, host.network()));
         host.answerWith((from, question, reply) -> {
-            var unusedEnd = lazy.read(); // The console and traces show what this member does.
+            var _ = lazy.read(); // The console and traces show what this member does.
             answerer.answer(from, question, reply);
         });
         console.show(traces);
@@ -103,7 +103,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
     private static Stream<ServerUrl> parsed(String url) {
         try {
             return Stream.of(ServerUrl.parse("identity", url));
-        } catch (ConfigException malformed) {
+        } catch (ConfigException _) {
             return Stream.empty(); // No member can run there.
         }
     }

@@ -59,7 +59,7 @@ public record StartRehearsal(ServerConfig config) {
      */
     public void checkForcing() throws StartException {
         try {
-            List<String> ignored = ofMember(() -> {
+            List<String> _ = ofMember(() -> {
                 ForcedCluster.check(config, DataDirectory.read(config.dataDir()));
                 return List.of();
             });

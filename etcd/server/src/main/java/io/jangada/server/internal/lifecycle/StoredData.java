@@ -84,7 +84,7 @@ final class StoredData {
             if (lastApplied.isPresent()) {
                 checkFit(host, stored);
             } else {
-                boolean ignored = host.hasLog(DataDirectory.GROUP);
+                boolean _ = host.hasLog(DataDirectory.GROUP);
                 host.lostLog().ifPresent(losses::add);
             }
             if (host.awaitsRepair(DataDirectory.GROUP)) {

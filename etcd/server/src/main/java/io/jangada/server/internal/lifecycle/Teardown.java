@@ -25,7 +25,7 @@ final class Teardown {
     private CompletableFuture<Void> latest = done();
     /* The starting thread writes these two; the stopping thread reads them. */
     private volatile Runnable firstStep = () -> {};
-    private volatile Consumer<Duration> lastWait = max -> {};
+    private volatile Consumer<Duration> lastWait = _ -> {};
 
     /** Something to close. The next part waits for the future. */
     private interface Part {
@@ -97,13 +97,13 @@ final class Teardown {
     private synchronized CompletableFuture<Void> closeParts(Duration lastTasksMax) {
         CompletableFuture<Void> unread;
         if (closed) { // The starting thread may have opened more parts in the meantime.
-            unread = latest.exceptionally(reported -> null).thenCompose(ignored -> close(opened));
+            unread = latest.exceptionally(_ -> null).thenCompose(_ -> close(opened));
         } else {
             closed = true;
             firstStep.run();
             unread = close(opened).thenRun(() -> workers.end(lastTasksMax));
         }
-        latest = unread.thenCompose(ignored -> close(data));
+        latest = unread.thenCompose(_ -> close(data));
         return latest;
     }
 
@@ -112,7 +112,7 @@ final class Teardown {
             return done();
         }
         try {
-            return parts.pop().close().thenCompose(ignored -> close(parts));
+            return parts.pop().close().thenCompose(_ -> close(parts));
         } catch (Exception failed) {
             LOGGER.warn("failed to close a component of the member, continuing the shutdown",
                     failed);

@@ -110,9 +110,9 @@ final class ThreadWorkers implements Workers {
     public CompletableFuture<Boolean> await(CompletableFuture<?> event, Duration max) {
         try {
             event.get(max.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException unfinished) {
+        } catch (TimeoutException | ExecutionException _) {
             return CompletableFuture.completedFuture(false);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return CompletableFuture.completedFuture(true);
@@ -129,7 +129,7 @@ final class ThreadWorkers implements Workers {
     public void end(Duration max) {
         try {
             finish(clock().nanos() + max.toNanos());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         running.keySet().forEach(EventLoop::close);
@@ -137,7 +137,7 @@ final class ThreadWorkers implements Workers {
         shortReaders.shutdown();
         loops.close();
         for (EventLoopGroup group : List.of(clientLoops, peerLoop)) {
-            boolean ignored = group.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS)
+            boolean _ = group.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS)
                     .awaitUninterruptibly(250, TimeUnit.MILLISECONDS);
         }
     }
@@ -152,7 +152,7 @@ final class ThreadWorkers implements Workers {
         }
         for (ThreadPoolExecutor pool : List.of(readers, shortReaders)) {
             pool.shutdown();
-            boolean ignored = pool.awaitTermination(deadlineNanos - clock().nanos(),
+            boolean _ = pool.awaitTermination(deadlineNanos - clock().nanos(),
                     TimeUnit.NANOSECONDS);
         }
         drainClientLoops(deadlineNanos);
@@ -161,7 +161,7 @@ final class ThreadWorkers implements Workers {
     private void drainClientLoops(long deadlineNanos) throws InterruptedException {
         for (EventExecutor loop : clientLoops) {
             if (!loop.inEventLoop()) {
-                boolean ignored = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(),
+                boolean _ = loop.submit(() -> {}).await(deadlineNanos - clock().nanos(),
                         TimeUnit.NANOSECONDS);
             }
         }

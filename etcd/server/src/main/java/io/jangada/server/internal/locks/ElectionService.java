@@ -42,7 +42,7 @@ public final class ElectionService {
             ServerCallStreamObserver<CampaignResponse> out) {
         LocalKv here = queues.servicesFor(context);
         new Waiting<>(queues, here, Queues.prefix(request.getName()),
-                (taken, found) -> CampaignResponse.newBuilder()
+                (taken, _) -> CampaignResponse.newBuilder()
                         .setHeader(taken.answer().getHeader())
                         .setLeader(LeaderKey.newBuilder().setName(request.getName())
                                 .setKey(taken.key()).setRev(taken.revision())
@@ -90,7 +90,7 @@ public final class ElectionService {
 
     private static void answer(CompletableFuture<TxnResponse> asked, StreamObserver<?> out,
             Consumer<TxnResponse> then) {
-        var ignored = asked.whenComplete((answer, failure) -> {
+        var _ = asked.whenComplete((answer, failure) -> {
             if (failure != null) {
                 out.onError(Waiting.cause(failure));
             } else {
@@ -101,7 +101,7 @@ public final class ElectionService {
 
     public void leader(RequestContext context, LeaderRequest request,
             ServerCallStreamObserver<LeaderResponse> out) {
-        var ignored = queues.servicesFor(context).range(Queues.first(request.getName()))
+        var _ = queues.servicesFor(context).range(Queues.first(request.getName()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         out.onError(Waiting.cause(failure));

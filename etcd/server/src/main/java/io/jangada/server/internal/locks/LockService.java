@@ -40,7 +40,7 @@ public final class LockService {
 
     public void unlock(RequestContext context, UnlockRequest request,
             StreamObserver<UnlockResponse> out) {
-        var ignored = queues.servicesFor(context)
+        var _ = queues.servicesFor(context)
                 .delete(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
                 .whenComplete((deleted, failure) -> {
                     if (failure != null) {

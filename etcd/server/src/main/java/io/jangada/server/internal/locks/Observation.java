@@ -67,7 +67,7 @@ final class Observation {
 
     /** Finds the leader; any thread. */
     void begin() {
-        var ignored = kv.range(Queues.first(name)).thenApply(this::sendLeader)
+        var _ = kv.range(Queues.first(name)).thenApply(this::sendLeader)
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     if (over) {
                         return;

@@ -65,7 +65,7 @@ final class Waiting<R> {
 
     /** Waits for the turn of the place that is being created; any thread. */
     void begin(CompletableFuture<Place> taking) {
-        var ignored = taking.whenComplete((taken, failure) -> loop.execute(() -> {
+        var _ = taking.whenComplete((taken, failure) -> loop.execute(() -> {
             if (failure != null) {
                 fail(failure);
                 return;
@@ -95,7 +95,7 @@ final class Waiting<R> {
 
     /* While the client waited, its lease or its permission may have ended. */
     private void confirm(Place taken) {
-        var ignored = kv
+        var _ = kv
                 .range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     Optional<EtcdError> refusal = kv.context().permit().refusalOfWait();

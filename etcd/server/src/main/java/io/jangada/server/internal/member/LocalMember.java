@@ -227,7 +227,7 @@ public final class LocalMember {
     }
 
     private void attempt(Proposal proposal, Answer answer) {
-        var ignored = node.propose(proposal.command()).whenComplete((result, failure) -> {
+        var _ = node.propose(proposal.command()).whenComplete((result, failure) -> {
             proposal.backlog().remove(proposal.command().size(), result);
             tracer.end(proposal.caller(), proposal.timing(), Way.PROPOSAL, proposal.begunNanos(),
                     result instanceof ProposalResult.Applied<?> done ? done.id().index() : 0);

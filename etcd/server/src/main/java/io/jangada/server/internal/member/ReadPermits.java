@@ -36,7 +36,7 @@ final class ReadPermits {
         long begunNanos = clock.nanos();
         tracer.begin(call.permit().caller(), call.timing(), Way.READ, begunNanos);
         var permit = reader == null ? node.readIndex() : node.readIndex(reader);
-        var ignored = permit.whenComplete((result, failure) -> {
+        var _ = permit.whenComplete((result, failure) -> {
             if (clock.nanos() - begunNanos > SLOW_READ_NANOS) {
                 slow.increment();
             }
@@ -52,7 +52,7 @@ final class ReadPermits {
 
     private void finish(ReadResult result, Runnable read, Consumer<EtcdError> failed) {
         switch (result) {
-            case ReadResult.Ready ignored -> read.run();
+            case ReadResult.Ready _ -> read.run();
             case ReadResult.Refused refused -> {
                 refusals.increment();
                 failed.accept(GroupErrors.refused(refused.reason()));

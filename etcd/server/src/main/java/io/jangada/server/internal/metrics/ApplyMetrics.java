@@ -83,7 +83,7 @@ final class ApplyMetrics implements MachineTimes<ApplyResult> {
         try {
             in.skipField(in.readTag());
             return WireFormat.getTagFieldNumber(in.readTag());
-        } catch (IOException malformed) {
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -95,7 +95,7 @@ final class DoublingHistogram implements Collector {
 
     /** The series with these label values. Frequent callers should keep it. */
     Series of(String... values) {
-        return series.computeIfAbsent(List.of(values), ignored -> new Series());
+        return series.computeIfAbsent(List.of(values), _ -> new Series());
     }
 
     @Override

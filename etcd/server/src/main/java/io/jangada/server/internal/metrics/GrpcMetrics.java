@@ -111,7 +111,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
         Method known = methods.get(name);
         return known != null
                 ? known
-                : methods.computeIfAbsent(name, ignored -> new Method(type(descriptor.getType()),
+                : methods.computeIfAbsent(name, _ -> new Method(type(descriptor.getType()),
                         String.valueOf(descriptor.getServiceName()),
                         String.valueOf(descriptor.getBareMethodName())));
     }

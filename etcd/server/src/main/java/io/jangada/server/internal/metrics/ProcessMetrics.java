@@ -68,7 +68,7 @@ final class ProcessMetrics {
     private static List<String> lines(Path file) {
         try {
             return Files.readAllLines(file);
-        } catch (IOException notLinux) {
+        } catch (IOException _) {
             return List.of();
         }
     }

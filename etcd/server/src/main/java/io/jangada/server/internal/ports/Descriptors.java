@@ -35,7 +35,7 @@ public record Descriptors(long max) {
                 return new Descriptors(
                         found.find() ? Long.parseLong(found.group(1)) : Long.MAX_VALUE);
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // The JVM has the limit, too.
         }
         return new Descriptors(ManagementFactory

@@ -80,7 +80,7 @@ public record Listening(SocketAddress address, Class<? extends ServerChannel> ch
      */
     public void check() throws IOException {
         for (Path socket : files) {
-            boolean ignored = isLeftOver(socket);
+            boolean _ = isLeftOver(socket);
         }
         if (address instanceof InetSocketAddress) {
             try (ServerSocket probe = new ServerSocket()) {
@@ -98,12 +98,12 @@ public record Listening(SocketAddress address, Class<? extends ServerChannel> ch
                 throw new BindException(socket
                         + " exists and is not a socket: choose a different path for the Unix socket");
             }
-        } catch (NoSuchFileException free) {
+        } catch (NoSuchFileException _) {
             return false;
         }
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(socket));
-        } catch (SocketException nobody) {
+        } catch (SocketException _) {
             return true;
         }
         throw new BindException("another process listens at " + socket);

@@ -75,7 +75,7 @@ public final class MemberTls {
     private Optional<TlsContexts> contexts(TlsSide side, String name, List<String> hosts)
             throws IOException {
         return switch (side) {
-            case TlsSide.Plain ignored -> Optional.empty();
+            case TlsSide.Plain _ -> Optional.empty();
             case TlsSide.Files(PeerTls tls) -> Optional.of(open(name, tls));
             case TlsSide.SelfMade made -> {
                 Path directory = selfSigned.resolve(name);

@@ -20,7 +20,7 @@ public record PeerInquiry(PeerKeys keys, TcpLimits limits, TcpRuntime runtime) {
     /** As {@link TcpInquiry#askWithCredential}, for the server's group. */
     public CompletableFuture<TcpInquiry.Reply> ask(HostPort address, boolean isTls) {
         TcpOptions options = TcpOptions.PLAIN
-                .withAdmission(new Hooks(keys.encryption(any -> isTls)));
+                .withAdmission(new Hooks(keys.encryption(_ -> isTls)));
         return new TcpInquiry(options, limits, runtime).askWithCredential(address,
                 DataDirectory.GROUP);
     }

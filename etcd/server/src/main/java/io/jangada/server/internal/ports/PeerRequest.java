@@ -124,7 +124,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
     private static void listMembers(ChannelHandlerContext context, LocalMember started) {
         try {
             started.shortReaders().execute(() -> send(context, members(started)));
-        } catch (RejectedExecutionException busy) {
+        } catch (RejectedExecutionException _) {
             send(context, text(HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "too many reads are queued: retry later"));
         }
@@ -158,7 +158,7 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private static void send(ChannelHandlerContext context, FullHttpResponse response) {
-        var ignored = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     /* An IOException only means that the client has disconnected. */

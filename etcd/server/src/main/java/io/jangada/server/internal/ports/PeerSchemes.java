@@ -216,7 +216,7 @@ public final class PeerSchemes {
     private static Stream<ServerUrl> parsed(String url) {
         try {
             return Stream.of(ServerUrl.parse("peer URL", url));
-        } catch (ConfigException malformed) {
+        } catch (ConfigException _) {
             return Stream.empty(); // No member can run there.
         }
     }

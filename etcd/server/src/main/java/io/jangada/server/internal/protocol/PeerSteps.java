@@ -64,7 +64,7 @@ public record PeerSteps(RaftNode<?> node, Clock clock) {
                     steps.add(new TraceStep(KINDS.get(kind), member, at, thread, nanos));
                 }
             }
-        } catch (MalformedFieldException truncated) {
+        } catch (MalformedFieldException _) {
             return steps;
         }
         return steps;

@@ -34,8 +34,8 @@ public sealed interface ServerQuestion {
                         new Kind<>(6, UpdateMember.class,
                                 in -> new UpdateMember(readMember(in))),
                         new Kind<>(64, TraceSteps.class, TraceSteps::read),
-                        new Kind<>(67, Figures.class, in -> new Figures()),
-                        new Kind<>(69, ElectionSteps.class, in -> new ElectionSteps())));
+                        new Kind<>(67, Figures.class, _ -> new Figures()),
+                        new Kind<>(69, ElectionSteps.class, _ -> new ElectionSteps())));
 
         private Tags() {}
     }

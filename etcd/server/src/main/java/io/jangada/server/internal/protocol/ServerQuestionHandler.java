@@ -32,15 +32,15 @@ public final class ServerQuestionHandler implements Answerer {
         ServerQuestion.decode(body).ifPresent(question -> {
             switch (question) {
                 case ServerQuestion.ForLeader asked -> leader.accept(asked, reply);
-                case ServerQuestion.Figures ignored -> figures.accept(reply);
+                case ServerQuestion.Figures _ -> figures.accept(reply);
                 case ServerQuestion.TraceSteps asked -> reply.accept(steps.answer(from, asked));
-                case ServerQuestion.ElectionSteps ignored -> answerElectionSteps(reply);
+                case ServerQuestion.ElectionSteps _ -> answerElectionSteps(reply);
             }
         });
     }
 
     private void answerElectionSteps(Consumer<Bytes> reply) {
-        var unusedEnd = group.inside().thenAccept(
+        var _ = group.inside().thenAccept(
                 inside -> reply.accept(Bytes.utf8(new Gson().toJson(inside.elections()))));
     }
 }

@@ -111,7 +111,7 @@ public final class ForcedCluster {
                                 + " and run the same command again");
             }
         };
-        RocksBackend rows = RocksBackend.open(database, Sizes.ofProcess().database(), ignored -> {},
+        RocksBackend rows = RocksBackend.open(database, Sizes.ofProcess().database(), _ -> {},
                 noWaiting, Applier::check);
         try {
             return MvccStore.open(rows);

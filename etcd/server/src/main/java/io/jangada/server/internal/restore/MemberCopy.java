@@ -73,7 +73,7 @@ record MemberCopy(Path dataDir) implements AutoCloseable {
         try {
             Files.createSymbolicLink(link, file.toAbsolutePath());
             Files.readSymbolicLink(link); // Wine reports success, but creates no link.
-        } catch (FileSystemException | UnsupportedOperationException noLinksHere) {
+        } catch (FileSystemException | UnsupportedOperationException _) {
             Files.copy(file, link);
         }
     }

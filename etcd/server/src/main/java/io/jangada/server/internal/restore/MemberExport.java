@@ -90,7 +90,7 @@ public final class MemberExport {
             }
         };
         try (MvccStore store = MvccStore.open(RocksBackend.open(copy.resolve("db"),
-                Sizes.ofProcess().database(), ignored -> {}, noWaiting, Applier::check))) {
+                Sizes.ofProcess().database(), _ -> {}, noWaiting, Applier::check))) {
             StoppedHost host = new StoppedHost(new FileDisk(),
                     new WalIdentity(identity.clusterId(), identity.memberId()), walDirectory,
                     copy.resolve("snap"));

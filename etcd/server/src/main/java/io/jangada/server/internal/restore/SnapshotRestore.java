@@ -146,7 +146,7 @@ public final class SnapshotRestore {
         try {
             disk.delete(work);
             disk.syncDirectory(dataDir);
-        } catch (DirectoryNotEmptyException ignored) {
+        } catch (DirectoryNotEmptyException _) {
             // Another restore has taken the lock, and will delete the directory.
         }
     }

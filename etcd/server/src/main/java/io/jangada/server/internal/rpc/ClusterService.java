@@ -130,8 +130,8 @@ public final class ClusterService {
                     out.onCompleted();
                 }
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
-                case LeaderAnswer.Time ignored -> out.onError(EtcdError.TIMEOUT.exception());
-                case LeaderAnswer.Again ignored -> out.onError(EtcdError.TIMEOUT.exception());
+                case LeaderAnswer.Time _ -> out.onError(EtcdError.TIMEOUT.exception());
+                case LeaderAnswer.Again _ -> out.onError(EtcdError.TIMEOUT.exception());
             }
         });
     }

@@ -109,8 +109,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         switch (answer) {
             case LeaderAnswer.Time(OptionalLong seconds) -> answer(id, revision, seconds.orElse(0));
             case LeaderAnswer.Failed(EtcdError error) -> fail(error);
-            case LeaderAnswer.Changed ignored -> fail(EtcdError.TIMEOUT);
-            case LeaderAnswer.Again ignored -> fail(EtcdError.TIMEOUT);
+            case LeaderAnswer.Changed _ -> fail(EtcdError.TIMEOUT);
+            case LeaderAnswer.Again _ -> fail(EtcdError.TIMEOUT);
         }
     }
 

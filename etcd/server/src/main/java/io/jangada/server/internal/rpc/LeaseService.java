@@ -85,7 +85,7 @@ public final class LeaseService {
     public void leaseRevoke(RequestContext context, LeaseRevokeRequest request,
             StreamObserver<LeaseRevokeResponse> out) {
         revocations.revoke(ScheduledCall.of(member, context, out), request,
-                new Unary<>(out, (applied, revision) -> LeaseRevokeResponse
+                new Unary<>(out, (_, revision) -> LeaseRevokeResponse
                         .newBuilder().setHeader(member.header(revision)).build()));
     }
 
@@ -104,8 +104,8 @@ public final class LeaseService {
                     new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax),
                             view -> timeToLive(view, request, nanos)).begin();
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
-                case LeaderAnswer.Changed ignored -> out.onError(EtcdError.TIMEOUT.exception());
-                case LeaderAnswer.Again ignored -> out.onError(EtcdError.TIMEOUT.exception());
+                case LeaderAnswer.Changed _ -> out.onError(EtcdError.TIMEOUT.exception());
+                case LeaderAnswer.Again _ -> out.onError(EtcdError.TIMEOUT.exception());
             }
         });
     }

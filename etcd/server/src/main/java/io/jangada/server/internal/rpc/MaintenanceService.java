@@ -123,7 +123,7 @@ public final class MaintenanceService {
     public void hash(RequestContext context, HashRequest request,
             StreamObserver<HashResponse> out) {
         ReaderTurn.ask(ScheduledCall.of(member, context, out), Lane.LONG_READS,
-                reader -> hashAll(out));
+                _ -> hashAll(out));
     }
 
     private void hashAll(StreamObserver<HashResponse> out) {
@@ -144,7 +144,7 @@ public final class MaintenanceService {
     private static void run(Executor on, StreamObserver<?> out, Runnable task) {
         try {
             on.execute(Unexpected.guarded(task, out));
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException _) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
         }
     }
@@ -158,13 +158,13 @@ public final class MaintenanceService {
     public void hashKV(RequestContext context, HashKVRequest request,
             StreamObserver<HashKVResponse> out) {
         ScheduledCall<HashKVResponse> call = ScheduledCall.of(member, context, out);
-        var ignored = hashes.apply(request.getRevision())
+        var _ = hashes.apply(request.getRevision())
                 .orElseGet(() -> CompletableFuture.failedFuture(new NoSuchElementException()))
                 .whenComplete((hash, unknown) -> {
                     if (unknown == null) {
                         answer(hash, member.store().revision(), out);
                     } else {
-                        ReaderTurn.ask(call, Lane.LONG_READS, reader -> hash(request, out));
+                        ReaderTurn.ask(call, Lane.LONG_READS, _ -> hash(request, out));
                     }
                 });
     }
@@ -231,8 +231,8 @@ public final class MaintenanceService {
             out.onError(EtcdError.BAD_LEADER_TRANSFEREE.exception());
             return;
         }
-        var ignored = member.node().transferLeadership(request.getTargetID())
-                .whenComplete((result, failure) -> {
+        var _ = member.node().transferLeadership(request.getTargetID())
+                .whenComplete((result, _) -> {
                     if (result instanceof TransferResult.Transferred) {
                         out.onNext(MoveLeaderResponse.getDefaultInstance());
                         out.onCompleted();

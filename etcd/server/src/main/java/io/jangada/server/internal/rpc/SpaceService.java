@@ -67,7 +67,7 @@ public final class SpaceService implements AutoCloseable {
         context.ticket().ask(Lane.LONG_READS, 1, member.loop(), turn -> {
             try {
                 member.readers().execute(() -> step(request.getScan(), turn, out));
-            } catch (RejectedExecutionException fullOrStopped) {
+            } catch (RejectedExecutionException _) {
                 turn.end();
                 out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             }

@@ -26,8 +26,8 @@ final class Line {
     void add(Claim claim) {
         claim.place = addedCount++;
         Client.Connection connection = claim.call.connection;
-        waiting.computeIfAbsent(connection.client, client -> new LinkedHashMap<>())
-                .computeIfAbsent(connection, first -> new TreeSet<>(OLDEST_FIRST)).add(claim);
+        waiting.computeIfAbsent(connection.client, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(connection, _ -> new TreeSet<>(OLDEST_FIRST)).add(claim);
     }
 
     void remove(Claim claim) {

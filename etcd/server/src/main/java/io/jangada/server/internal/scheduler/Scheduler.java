@@ -366,7 +366,7 @@ public final class Scheduler {
                 use(claim);
                 wait.work().accept(claim);
             });
-        } catch (RejectedExecutionException stopped) {
+        } catch (RejectedExecutionException _) {
             synchronized (this) {
                 refuse(claim.call, claim.lane);
                 release(claim);

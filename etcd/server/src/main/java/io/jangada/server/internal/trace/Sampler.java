@@ -10,7 +10,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Sampler {
     /** Chooses no call. */
-    Sampler NONE = (method, headers) -> Optional.empty();
+    Sampler NONE = (_, _) -> Optional.empty();
 
     /**
      * A unary call begins. Empty if it is not chosen.

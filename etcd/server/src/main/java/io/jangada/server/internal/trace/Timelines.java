@@ -139,7 +139,7 @@ public final class Timelines {
         }
         long leader = asked.get().member();
         boolean isRead = requestTrace.way() == RequestTrace.Way.READ;
-        var unusedEnd = ask(leader, call, isRead ? asked.get().at() : requestTrace.index())
+        var _ = ask(leader, call, isRead ? asked.get().at() : requestTrace.index())
                 .thenAccept(steps -> {
                     Map<Long, List<TraceStep>> both = new LinkedHashMap<>(Map.of(self, own));
                     both.put(leader, LeaderSteps.byOwnClock(own, steps, self,

@@ -27,7 +27,7 @@ public final class ConnectionLimit {
 
     /** A limit of {@code max} connections. */
     public ConnectionLimit(int max) {
-        this(max, connection -> {});
+        this(max, _ -> {});
     }
 
     /** A limit of {@code max} connections. {@code admitted} gets each one that may stay, on its loop. */
@@ -45,10 +45,10 @@ public final class ConnectionLimit {
                     "connection refused: the member is stopping, or has reached its limit of {} connections from={}",
                     max,
                     connection.remoteAddress());
-            var ignored = connection.close();
+            var _ = connection.close();
             return false;
         }
-        connection.closeFuture().addListener(closed -> open.remove(connection));
+        connection.closeFuture().addListener(_ -> open.remove(connection));
         admitted.accept(connection);
         return true;
     }
@@ -56,7 +56,7 @@ public final class ConnectionLimit {
     /** Accepts no new connections. Asks clients to send new calls elsewhere. Idempotent. */
     public void leave() {
         if (!leaving.getAndSet(true)) {
-            var ignored = CompletableFuture
+            var _ = CompletableFuture
                     .allOf(List.copyOf(open).stream().map(ConnectionDrain::begin)
                             .toArray(CompletableFuture<?>[]::new))
                     .thenRun(() -> drained.complete(null));
@@ -81,7 +81,7 @@ public final class ConnectionLimit {
         connection.flush(); // The last responses may still wait for their shared flush.
         ChannelHandlerContext first = connection.pipeline().firstContext();
         if (first != null) {
-            var ignored = first.close(); // From here, no handler can delay the close until its streams end.
+            var _ = first.close(); // From here, no handler can delay the close until its streams end.
         }
     }
 }

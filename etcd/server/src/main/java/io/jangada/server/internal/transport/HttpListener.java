@@ -83,6 +83,6 @@ public final class HttpListener implements AutoCloseable {
     /** Closes the port. Open connections stay until their loop ends. */
     @Override
     public void close() {
-        var ignored = channel.close().awaitUninterruptibly();
+        var _ = channel.close().awaitUninterruptibly();
     }
 }

@@ -79,7 +79,7 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
                     "connection closed from={} reason=\"the client's request headers take too much memory\"",
                     context.channel().remoteAddress());
             bytes.release();
-            var ignored = context.close();
+            var _ = context.close();
             return;
         }
         if (client != null) {
@@ -130,7 +130,7 @@ final class LongHeaders extends ChannelInboundHandlerAdapter {
             return true;
         }
         int stream = head.getInt(STREAM_AT) & Integer.MAX_VALUE; // The first bit is reserved.
-        long ignored = held.merge(stream, (long) bytesToSkip, Long::sum);
+        long _ = held.merge(stream, (long) bytesToSkip, Long::sum);
         if (isWhole) {
             ended.add(stream);
         }

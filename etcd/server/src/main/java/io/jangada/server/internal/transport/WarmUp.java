@@ -111,9 +111,9 @@ public final class WarmUp {
                 .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc");
         ByteBuf message = Unpooled.buffer().writeByte(0).writeInt(request.getSerializedSize())
                 .writeBytes(request.toByteArray());
-        var unusedHeaders = encoder.writeHeaders(context, 1, headers, 0, false,
+        var _ = encoder.writeHeaders(context, 1, headers, 0, false,
                 context.newPromise());
-        var unusedData = encoder.writeData(context, 1, message, 0, true, context.newPromise());
+        var _ = encoder.writeData(context, 1, message, 0, true, context.newPromise());
     }
 
     private static void carry(EmbeddedChannel from, EmbeddedChannel to) {

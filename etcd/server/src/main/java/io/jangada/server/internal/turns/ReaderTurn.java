@@ -47,7 +47,7 @@ public final class ReaderTurn {
         }
         try {
             threads().execute(() -> run(work));
-        } catch (RejectedExecutionException fullOrStopped) {
+        } catch (RejectedExecutionException _) {
             end();
             call.ticket().countRefusal(lane);
             call.fail(EtcdError.TOO_MANY_REQUESTS);
@@ -95,7 +95,7 @@ public final class ReaderTurn {
         try {
             call.loop().execute(Objects.requireNonNull(turn)::end);
             turn = null;
-        } catch (RejectedExecutionException stopped) {
+        } catch (RejectedExecutionException _) {
             end();
         }
     }

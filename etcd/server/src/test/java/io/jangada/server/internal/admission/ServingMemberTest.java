@@ -55,7 +55,7 @@ class ServingMemberTest {
         Bytes put = Bytes.wrap(InternalRaftRequest.newBuilder()
                 .setPut(PutRequest.getDefaultInstance()).build().toByteArray());
         for (int i = 0; i < 400; i++) {
-            var unusedEnd = pair.leader().node().propose(put);
+            var _ = pair.leader().node().propose(put);
             pair.loops().runFor(Duration.ofMillis(2));
         }
         assertThat(renewal().wake()).isNull();

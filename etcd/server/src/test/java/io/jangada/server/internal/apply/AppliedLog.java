@@ -45,7 +45,7 @@ public final class AppliedLog implements AutoCloseable {
     public AppliedLog(int version, ApplyObserver observer) {
         applier = new Applier(store, List.of(member(1), member(2)), observer);
         begin(store, version);
-        var ignored = applier.recover();
+        var _ = applier.recover();
         applier.initialize(
                 new AppliedState(new EntryId(1, 1), ConfState.ofVoters(List.of(1L, 2L))));
     }

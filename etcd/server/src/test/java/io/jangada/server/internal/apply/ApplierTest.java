@@ -119,7 +119,7 @@ class ApplierTest {
         goBackToTheFirstVersion();
         assertThat(txn(many.toBuilder()).getResponsesCount()).isEqualTo(101);
 
-        var ignored = inTerm(1, InternalRaftRequest.newBuilder()
+        var _ = inTerm(1, InternalRaftRequest.newBuilder()
                 .setVersionRaise(VersionRaise.newBuilder().setVersion(2)).build());
         long before = store.revision();
         assertThat(refused(internal(many))).isEqualTo(EtcdError.REQUEST_TOO_LARGE);

@@ -118,7 +118,7 @@ class ApplyRulesTest {
         try (AppliedLog log = new AppliedLog(UNKNOWN)) {
             log.fill(1, 1 << 20, 0);
             log.accept(raise(version));
-            var ignored = log.applier().recover();
+            var _ = log.applier().recover();
             assertThat(version(log)).isEqualTo(version);
             assertThat(log.apply(comparison(300)) instanceof ApplyResult.Done).isEqualTo(isApplied);
         }

@@ -190,7 +190,7 @@ class StandbyApplierTest {
                 standby.accept(InternalRaftRequest.newBuilder().setStandby(step));
             }
             try (ReadView view = standby.store().view()) {
-                view.history((position, keyValue) -> rows.add(position));
+                view.history((position, _) -> rows.add(position));
                 assertThat(view.revision()).isEqualTo(0x100);
             }
             assertThat(rows).isEqualTo(version == 4 ? List.of(bump) : List.of());

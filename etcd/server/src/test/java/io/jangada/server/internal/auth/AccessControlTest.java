@@ -431,7 +431,7 @@ final class AccessControlTest {
             for (Need.Mode mode : Need.Mode.values()) {
                 Need need = new Need.Keys(List.of(new Need.KeyAccess.OfLease(mode, Places.LEASE)));
                 assertThat(fixture.access.refusal(state, user, need)).as("%s %d", mode, subset)
-                        .isEqualTo(Decision.refusal(state, user, need, id -> attached));
+                        .isEqualTo(Decision.refusal(state, user, need, _ -> attached));
             }
         }
     }

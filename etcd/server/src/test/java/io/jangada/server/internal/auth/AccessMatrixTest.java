@@ -226,7 +226,7 @@ final class AccessMatrixTest {
 
     /* Decides for each key by conditions on the key, not by ranges. */
     private boolean specified(Mode mode, KeyRange range) {
-        return SPECIFIED.computeIfAbsent(mode + " " + range, ignored -> keyByKey(mode, range));
+        return SPECIFIED.computeIfAbsent(mode + " " + range, _ -> keyByKey(mode, range));
     }
 
     private static boolean keyByKey(Mode mode, KeyRange range) {

@@ -64,7 +64,7 @@ final class PasswordsTest {
     void hashingRunsOnItsOwnThreads() throws Exception {
         CompletableFuture<String> thread = new CompletableFuture<>();
         assertThat(passwords.hash("x",
-                ignored -> thread.complete(Thread.currentThread().getName()), () -> {})).isTrue();
+                _ -> thread.complete(Thread.currentThread().getName()), () -> {})).isTrue();
         assertThat(thread.get()).startsWith("bcrypt-");
     }
 
@@ -72,10 +72,10 @@ final class PasswordsTest {
     void callerIsToldWhenHashingFails() throws Exception {
         CompletableFuture<Boolean> hashing = new CompletableFuture<>();
         CompletableFuture<Boolean> checking = new CompletableFuture<>();
-        assertThat(passwords.hash("x", ignored -> {
+        assertThat(passwords.hash("x", _ -> {
             throw new StackOverflowError("planted");
         }, () -> hashing.complete(true))).isTrue();
-        assertThat(passwords.check("u", HERE, "x", ByteString.EMPTY, ignored -> {
+        assertThat(passwords.check("u", HERE, "x", ByteString.EMPTY, _ -> {
             throw new StackOverflowError("planted");
         }, () -> checking.complete(true))).isTrue();
         assertThat(hashing.get(1, TimeUnit.MINUTES)).isTrue();
@@ -90,16 +90,16 @@ final class PasswordsTest {
             assertThat(check("guess", hash)).isFalse();
         }
         ByteString stored = ByteString.copyFromUtf8(hash);
-        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {}, () -> {})).isFalse();
-        assertThat(passwords.check("other", HERE, "secret", stored, ignored -> {}, () -> {}))
+        assertThat(passwords.check("u", HERE, "secret", stored, _ -> {}, () -> {})).isFalse();
+        assertThat(passwords.check("other", HERE, "secret", stored, _ -> {}, () -> {}))
                 .isTrue();
-        assertThat(passwords.check("u", THERE, "secret", stored, ignored -> {}, () -> {})).isTrue();
+        assertThat(passwords.check("u", THERE, "secret", stored, _ -> {}, () -> {})).isTrue();
         nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1) / Passwords.CHECKS_PER_SECOND);
         assertThat(check("secret", hash)).isTrue();
         assertThat(check("secret", hash)).as("a correct password is not counted as a guess")
                 .isTrue();
         assertThat(check("guess", hash)).isFalse();
-        assertThat(passwords.check("u", HERE, "secret", stored, ignored -> {}, () -> {})).isFalse();
+        assertThat(passwords.check("u", HERE, "secret", stored, _ -> {}, () -> {})).isFalse();
     }
 
     /** All clients log in again after a member has stopped. At this cost, checking them one after the other would take two minutes. */
@@ -134,7 +134,7 @@ final class PasswordsTest {
         CompletableFuture<Void> go = new CompletableFuture<>();
         Semaphore answered = new Semaphore(0);
         int waiting = 0;
-        Consumer<String> answer = ignored -> {
+        Consumer<String> answer = _ -> {
             go.join();
             answered.release();
         };
@@ -143,7 +143,7 @@ final class PasswordsTest {
         }
         for (int i = 0; i < Passwords.CHECKS_AT_ONCE; i++) {
             assertThat(
-                    passwords.check("u", HERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
+                    passwords.check("u", HERE, "guess", ByteString.EMPTY, _ -> {}, () -> {}))
                     .isFalse();
         }
         go.complete(null);
@@ -156,12 +156,12 @@ final class PasswordsTest {
         CompletableFuture<Void> go = new CompletableFuture<>();
         int taken = 0;
         while (taken < 2 * Passwords.WAITING_OF_ONE_MAX && passwords.check("u" + taken, HERE,
-                "guess", ByteString.EMPTY, ignored -> go.join(), () -> {})) {
+                "guess", ByteString.EMPTY, _ -> go.join(), () -> {})) {
             taken++;
         }
         assertThat(taken).isBetween(Passwords.WAITING_OF_ONE_MAX,
                 2 * Passwords.WAITING_OF_ONE_MAX - 1);
-        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, ignored -> {}, () -> {}))
+        assertThat(passwords.check("u", THERE, "guess", ByteString.EMPTY, _ -> {}, () -> {}))
                 .isTrue();
         go.complete(null);
     }

@@ -111,7 +111,7 @@ final class Places {
         add(kv + "RangeStream", "key", READ, Shape.RANGE, Places::range);
         add(kv + "Put", "key", WRITE, Shape.KEY, at -> put(at, false));
         add(kv + "Put", "key, prev_kv", BOTH, Shape.KEY, at -> put(at, true));
-        add(kv + "Put", "lease", WRITE, Shape.LEASE, at -> PUT_WITH_LEASE);
+        add(kv + "Put", "lease", WRITE, Shape.LEASE, _ -> PUT_WITH_LEASE);
         add(kv + "DeleteRange", "key", WRITE, Shape.RANGE, at -> delete(at, false));
         add(kv + "DeleteRange", "key, prev_kv", BOTH, Shape.RANGE, at -> delete(at, true));
         add("etcdserverpb.Watch/Watch", "key", READ, Shape.RANGE, at -> WatchRequest.newBuilder()
@@ -152,7 +152,7 @@ final class Places {
         add(method, where + "put, prev_kv", BOTH, Shape.KEY,
                 at -> txn.apply(RequestOp.newBuilder().setRequestPut(put(at, true)).build()));
         add(method, where + "put, lease", WRITE, Shape.LEASE,
-                at -> txn.apply(RequestOp.newBuilder().setRequestPut(PUT_WITH_LEASE).build()));
+                _ -> txn.apply(RequestOp.newBuilder().setRequestPut(PUT_WITH_LEASE).build()));
         add(method, where + "delete", WRITE, Shape.RANGE, at -> txn
                 .apply(RequestOp.newBuilder().setRequestDeleteRange(delete(at, false)).build()));
         add(method, where + "delete, prev_kv", BOTH, Shape.RANGE, at -> txn
@@ -161,11 +161,11 @@ final class Places {
 
     private void ofLeases() {
         add("etcdserverpb.Lease/LeaseRevoke", "lease", WRITE, Shape.LEASE,
-                at -> LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+                _ -> LeaseRevokeRequest.newBuilder().setID(LEASE).build());
         add("etcdserverpb.Lease/LeaseKeepAlive", "lease", WRITE, Shape.LEASE,
-                at -> LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
+                _ -> LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
         add("etcdserverpb.Lease/LeaseTimeToLive", "keys", READ, Shape.LEASE,
-                at -> LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build());
+                _ -> LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build());
     }
 
     private void ofConcurrency() {
@@ -173,14 +173,14 @@ final class Places {
         add("v3lockpb.Lock/Lock", "name", READ, Shape.NAME,
                 at -> LockRequest.newBuilder().setName(at.key()).build());
         add("v3lockpb.Lock/Lock", "lease", WRITE, Shape.LEASE,
-                at -> LockRequest.newBuilder().setName(own).setLease(LEASE).build());
+                _ -> LockRequest.newBuilder().setName(own).setLease(LEASE).build());
         add("v3lockpb.Lock/Unlock", "key", WRITE, Shape.KEY,
                 at -> UnlockRequest.newBuilder().setKey(at.key()).build());
         String election = "v3electionpb.Election/";
         add(election + "Campaign", "name", READ, Shape.NAME,
                 at -> CampaignRequest.newBuilder().setName(at.key()).build());
         add(election + "Campaign", "lease", WRITE, Shape.LEASE,
-                at -> CampaignRequest.newBuilder().setName(own).setLease(LEASE).build());
+                _ -> CampaignRequest.newBuilder().setName(own).setLease(LEASE).build());
         add(election + "Leader", "name", READ, Shape.NAME,
                 at -> LeaderRequest.newBuilder().setName(at.key()).build());
         add(election + "Observe", "name", READ, Shape.NAME,
@@ -188,7 +188,7 @@ final class Places {
         add(election + "Proclaim", "key", BOTH, Shape.KEY, at -> ProclaimRequest.newBuilder()
                 .setLeader(LeaderKey.newBuilder().setKey(at.key())).build());
         add(election + "Proclaim", "lease", WRITE, Shape.LEASE,
-                at -> ProclaimRequest.newBuilder()
+                _ -> ProclaimRequest.newBuilder()
                         .setLeader(LeaderKey.newBuilder().setKey(OWN).setLease(LEASE)).build());
         add(election + "Resign", "key", BOTH, Shape.KEY, at -> ResignRequest.newBuilder()
                 .setLeader(LeaderKey.newBuilder().setKey(at.key())).build());

@@ -93,7 +93,7 @@ final class SimpleTokensTest {
     void loginRemovesOnlyAFewExpiredTokens() {
         flood(100);
         nowNanos += TTL_NANOS;
-        String ignored = give("u", 7);
+        String _ = give("u", 7);
         assertThat(tokens.count()).isEqualTo(101 - TokenTable.SWEEP_COUNT_MAX);
     }
 

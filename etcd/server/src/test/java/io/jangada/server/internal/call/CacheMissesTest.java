@@ -21,7 +21,7 @@ class CacheMissesTest {
 
     @Test
     void connectionTriesMemoryAgainOnceItsKeysAreCached() {
-        assertThat(trials(1_600, get -> false)).isLessThan(200);
+        assertThat(trials(1_600, _ -> false)).isLessThan(200);
 
         assertThat(trials(1_000, get -> get % 16 != 0))
                 .isGreaterThan(1_000 - 2 * CacheMisses.SKIPPED_GETS_MAX);

@@ -94,7 +94,7 @@ class ClusterChangesTest {
 
     /** The new voter never starts, so the leader waits the whole time for it to catch up. */
     private void beginChangeThatTakes(Duration span) {
-        var ignored = leader.node().membership()
+        var _ = leader.node().membership()
                 .addVoter(new io.jangada.raftnode.Member(ABSENT, List.of()), span);
     }
 
@@ -107,7 +107,7 @@ class ClusterChangesTest {
     }
 
     private void make(LocalMember member, ClusterChange change) {
-        new ClusterChanges(member, peer -> true).make(change, new ClusterChanges.Answer() {
+        new ClusterChanges(member, _ -> true).make(change, new ClusterChanges.Answer() {
             @Override
             public void done(List<Member> members) {
                 answers.add("done");

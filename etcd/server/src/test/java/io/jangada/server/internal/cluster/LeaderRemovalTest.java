@@ -75,7 +75,7 @@ class LeaderRemovalTest {
     }
 
     private void removeLeader() {
-        new ClusterChanges(members.get(0), peer -> true).make(new ClusterChange.Remove(1),
+        new ClusterChanges(members.get(0), _ -> true).make(new ClusterChange.Remove(1),
                 new ClusterChanges.Answer() {
                     @Override
                     public void done(List<Member> remaining) {

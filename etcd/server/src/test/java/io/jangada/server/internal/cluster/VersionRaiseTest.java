@@ -77,7 +77,7 @@ class VersionRaiseTest {
     private static OneVoter withLearners(int version) throws Exception {
         OneVoter one = new OneVoter(version, new ApplyObserver() {});
         for (long id = 2; id <= 3; id++) {
-            var ignored = one.member.node().membership().addLearner(
+            var _ = one.member.node().membership().addLearner(
                     new Member(id, List.of()),
                     Bytes.wrap(AppliedLog.member(id).toByteArray()));
             one.settle();

@@ -90,7 +90,7 @@ class ConsoleTest {
     @Test
     void consoleShowsTheStateOfTheMember() throws Exception {
         try (OneMember member = start(ConsoleMode.READ_ONLY)) {
-            var ignored = KVGrpc.newBlockingStub(member.channel()).put(PutRequest.newBuilder()
+            var _ = KVGrpc.newBlockingStub(member.channel()).put(PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("k")).build());
             JsonObject own = json(get(member, "/console/api/member"));
             assertThat(own.get("role").getAsString()).isEqualTo("LEADER");

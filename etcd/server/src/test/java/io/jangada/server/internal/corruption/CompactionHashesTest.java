@@ -55,7 +55,7 @@ class CompactionHashesTest {
 
     @Test
     void failedHashIsForgotten() {
-        CompactionHashes hashes = new CompactionHashes(store, task -> {
+        CompactionHashes hashes = new CompactionHashes(store, _ -> {
             throw new RejectedExecutionException("busy");
         }, 1 << 20);
         long revision = put();

@@ -161,7 +161,7 @@ class RegistryTest {
     }
 
     private void put(String key, String value) {
-        var ignored = KVGrpc.newBlockingStub(etcd.channel())
+        var _ = KVGrpc.newBlockingStub(etcd.channel())
                 .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8(value)).build());
     }

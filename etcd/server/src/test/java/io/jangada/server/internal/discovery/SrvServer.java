@@ -55,7 +55,7 @@ final class SrvServer implements AutoCloseable {
                 socket.send(new DatagramPacket(answer.array(), answer.position(),
                         packet.getSocketAddress()));
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // The server is closed.
         }
     }

@@ -26,7 +26,7 @@ class LazyMemberTest {
     private boolean isWatched;
 
     LazyMemberTest() throws Exception {
-        var ignored = new LazyMember(pair.leader().node(), pair.leader().loop()); // Names the commands that may wait.
+        var _ = new LazyMember(pair.leader().node(), pair.leader().loop()); // Names the commands that may wait.
         lazy.start(() -> isWatched);
     }
 
@@ -39,7 +39,7 @@ class LazyMemberTest {
     private boolean lagsUnder(int putCount, Duration pause) {
         boolean lags = false;
         for (int i = 0; i < putCount; i++) {
-            var unusedEnd = pair.leader().node().propose(PUT);
+            var _ = pair.leader().node().propose(PUT);
             pair.loops().runFor(pause);
             lags |= i >= putCount - 10 && lags();
         }
@@ -69,7 +69,7 @@ class LazyMemberTest {
     @Test
     void theFirstReaderWaitsUntilTheMemberHasCaughtUp() {
         assertThat(lagsUnder(410, PAUSE)).isTrue();
-        CompletableFuture<Boolean> sawLag = lazy.read().thenApply(ignored -> lags());
+        CompletableFuture<Boolean> sawLag = lazy.read().thenApply(_ -> lags());
         assertThat(lazy.read()).as("a second reader").isNotDone();
         pair.loops().runFor(Duration.ofNanos(1));
         assertThat(sawLag).isCompletedWithValue(false);
@@ -78,7 +78,7 @@ class LazyMemberTest {
 
     @Test
     void afterAReaderItTakesTwoSecondsToBeLazyAgain() {
-        var unusedEnd = lazy.read();
+        var _ = lazy.read();
         assertThat(lagsUnder(1_000, PAUSE)).isFalse();
         assertThat(lagsUnder(400, PAUSE)).isTrue();
     }
@@ -86,7 +86,7 @@ class LazyMemberTest {
     @Test
     void withoutALeaderAReaderWaitsFiftyMilliseconds() {
         assertThat(lagsUnder(400, PAUSE)).isTrue();
-        var unusedEnd = pair.leader().node().stop();
+        var _ = pair.leader().node().stop();
         CompletableFuture<?> read = lazy.read();
         pair.loops().runFor(Duration.ofMillis(49));
         assertThat(read).isNotDone();

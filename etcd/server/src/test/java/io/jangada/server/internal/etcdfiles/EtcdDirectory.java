@@ -90,7 +90,7 @@ public final class EtcdDirectory {
     /** Gives the database the format of a release such as "3.5". */
     EtcdDirectory version(String minor) {
         meta.compute("storageVersion",
-                (key, old) -> minor.equals("3.5") ? null : text(minor + ".0"));
+                (_, _) -> minor.equals("3.5") ? null : text(minor + ".0"));
         return this;
     }
 
@@ -203,7 +203,7 @@ public final class EtcdDirectory {
                 }
                 writeMeta(database);
             }
-            var ignored = database.finish();
+            var _ = database.finish();
         }
         return dataDir;
     }

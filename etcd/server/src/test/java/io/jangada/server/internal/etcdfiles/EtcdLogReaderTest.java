@@ -103,8 +103,8 @@ class EtcdLogReaderTest {
                     .build());
         }
         assertThat(read(0).entries()).hasSize(1);
-        assertThat(new EtcdLogReader(0, entry -> true, 100).read(folder).entries()).hasSize(1);
-        assertThatThrownBy(() -> new EtcdLogReader(0, entry -> true, 99).read(folder))
+        assertThat(new EtcdLogReader(0, _ -> true, 100).read(folder).entries()).hasSize(1);
+        assertThatThrownBy(() -> new EtcdLogReader(0, _ -> true, 99).read(folder))
                 .hasMessageContaining("more than 99 bytes of entries");
     }
 

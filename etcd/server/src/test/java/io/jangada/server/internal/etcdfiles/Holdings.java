@@ -37,18 +37,18 @@ final class Holdings {
     static List<List<String>> of(List<Client> members) {
         List<List<String>> all = new ArrayList<>();
         for (Client member : members) {
-            var ignored = member.login(Client.ROOT, Client.ROOT);
+            var _ = member.login(Client.ROOT, Client.ROOT);
             AuthStatusResponse auth = member.auth()
                     .authStatus(AuthStatusRequest.getDefaultInstance());
             all.add(new ArrayList<>(List.of(
                     "auth " + auth.getEnabled() + " at revision " + auth.getAuthRevision(),
                     "alarms " + alarms(member).stream().map(Holdings::text).sorted().toList())));
         }
-        var ignored = disarm(members.get(0));
+        var _ = disarm(members.get(0));
         for (int i = 0; i < members.size(); i++) {
             all.get(i).addAll(data(members.get(i)));
         }
-        var unused = members.get(0).auth().authEnable(AuthEnableRequest.getDefaultInstance());
+        var _ = members.get(0).auth().authEnable(AuthEnableRequest.getDefaultInstance());
         for (int i = 0; i < members.size(); i++) {
             all.get(i).addAll(usersAndRoles(members.get(i)));
         }
@@ -63,7 +63,7 @@ final class Holdings {
     static List<AlarmMember> disarm(Client member) {
         List<AlarmMember> alarms = alarms(member);
         for (AlarmMember alarm : alarms) {
-            var ignored = member.maintenance().alarm(AlarmRequest.newBuilder()
+            var _ = member.maintenance().alarm(AlarmRequest.newBuilder()
                     .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
                     .setMemberID(alarm.getMemberID()).setAlarmValue(alarm.getAlarmValue()).build());
         }
@@ -94,7 +94,7 @@ final class Holdings {
 
     private static List<Long> leaseIds(Client member) {
         // A linearizable read first: etcd lists the leases of the member that it asks.
-        var ignored = member.kv().range(RangeRequest.newBuilder().setKey(ALL).build());
+        var _ = member.kv().range(RangeRequest.newBuilder().setKey(ALL).build());
         return member.leases().leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()
                 .stream().map(LeaseStatus::getID).sorted().toList();
     }

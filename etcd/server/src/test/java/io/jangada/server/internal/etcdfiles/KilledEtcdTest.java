@@ -202,7 +202,7 @@ class KilledEtcdTest {
 
         private void addRoot() {
             try (Client client = new Client(clientPort(places.get(0)))) {
-                var ignored = List.of(
+                var _ = List.of(
                         client.auth().userAdd(AuthUserAddRequest.newBuilder().setName(Client.ROOT)
                                 .setPassword(Client.ROOT).build()),
                         client.auth().userGrantRole(AuthUserGrantRoleRequest.newBuilder()

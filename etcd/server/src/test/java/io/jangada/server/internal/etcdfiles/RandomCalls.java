@@ -80,7 +80,7 @@ final class RandomCalls {
             } else {
                 cluster(oneIn(8) ? user : root);
             }
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             // The test compares states, not answers.
         }
     }
@@ -134,7 +134,7 @@ final class RandomCalls {
 
     private void leases(Client caller) {
         long id = lease();
-        var ignored = oneIn(4) && id != SHORT_LEASE
+        var _ = oneIn(4) && id != SHORT_LEASE
                 ? caller.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build())
                 : caller.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(id)
                         .setTTL(id == SHORT_LEASE ? 0 : random.nextLong(1_000, 2_000)).build());
@@ -144,7 +144,7 @@ final class RandomCalls {
         AuthGrpc.AuthBlockingStub auth = caller.auth();
         String name = pick(USERS);
         String role = oneIn(20) ? Client.ROOT : "r" + random.nextInt(3);
-        var ignored = switch (random.nextInt(24)) {
+        var _ = switch (random.nextInt(24)) {
             case 0, 1, 2 -> auth.userAdd(AuthUserAddRequest.newBuilder().setName(name)
                     .setPassword(pick(PASSWORDS))
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(oneIn(6))).build());
@@ -176,13 +176,13 @@ final class RandomCalls {
     private void login() {
         if (root.login(Client.ROOT, Client.ROOT)) {
             String name = pick(USERS);
-            var ignored = PASSWORDS.stream().anyMatch(password -> user.login(name, password));
+            var _ = PASSWORDS.stream().anyMatch(password -> user.login(name, password));
         }
     }
 
     /* Never compacts at revision 0: etcd would then give the hash of that compaction for the newest revision (HashByRev). */
     private void cluster(Client caller) {
-        var ignored = switch (random.nextInt(8)) {
+        var _ = switch (random.nextInt(8)) {
             case 0 -> caller.kv().compact(CompactionRequest.newBuilder()
                     .setRevision(random.nextLong(revision / 2 + 1, revision + 2)).build());
             case 1 -> caller.maintenance().alarm(AlarmRequest.newBuilder().setMemberID(OTHER_MEMBER)

@@ -141,17 +141,17 @@ final class Durability {
 
     /** What remains if the process is killed now. */
     Image afterKill() throws IOException {
-        return image(node -> true, true);
+        return image(_ -> true, true);
     }
 
     /** What remains if the power fails now, and nothing survives without a force. */
     Image afterPowerCut() throws IOException {
-        return image(node -> false, false);
+        return image(_ -> false, false);
     }
 
     /** Other results of a power cut: all names survive, or those of one directory, but no content without a force. */
     List<Image> afterPartialPowerCuts() throws IOException {
-        List<Image> images = new ArrayList<>(List.of(image(node -> true, false)));
+        List<Image> images = new ArrayList<>(List.of(image(_ -> true, false)));
         for (Node directory : List.copyOf(nodes)) {
             if (nodes.stream().anyMatch(
                     node -> node.isIn(directory)

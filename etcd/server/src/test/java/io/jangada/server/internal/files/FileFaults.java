@@ -172,7 +172,7 @@ public final class FileFaults {
                     throw new FileSystemException(call.path().toString(), null, fault.text);
                 }
             });
-        } catch (Exception failed) {
+        } catch (Exception _) {
             if (seen.add("failed " + run.durability.afterKill() + run.durability.afterPowerCut())) {
                 repeat(run, when);
             } else {
@@ -184,8 +184,8 @@ public final class FileFaults {
     }
 
     private void repeat(Run run, String when) throws Exception {
-        job.checkInterrupted(run.through(call -> {}));
-        run.attempt(call -> {});
+        job.checkInterrupted(run.through(_ -> {}));
+        run.attempt(_ -> {});
         checkDone(run, when);
     }
 

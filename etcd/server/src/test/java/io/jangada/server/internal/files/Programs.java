@@ -12,7 +12,7 @@ public final class Programs {
         try {
             return new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             return false; // The program is not installed.
         }
     }

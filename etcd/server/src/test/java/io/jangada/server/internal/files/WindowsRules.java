@@ -44,7 +44,7 @@ final class WindowsRules {
             for (Path descriptor : descriptors) {
                 try {
                     open.add(Files.readSymbolicLink(descriptor));
-                } catch (NoSuchFileException ignored) {
+                } catch (NoSuchFileException _) {
                     // Another thread has closed the file.
                 }
             }

@@ -30,7 +30,7 @@ class CheckupTest {
             () -> disk.get(), stored -> {
                 member.store = stored.store();
                 return member.facts();
-            }, new PeerTrials(loop, List::of, peer -> new CompletableFuture<>()),
+            }, new PeerTrials(loop, List::of, _ -> new CompletableFuture<>()),
             Report.empty(1));
 
     private Report readAtOnce() {

@@ -25,7 +25,7 @@ class FormerPeersTest {
     private int askedCount;
     private final FormerPeers peers = new FormerPeers(loops.loop("server", failure -> {
         throw new AssertionError(failure);
-    }), 7, () -> own, address -> {
+    }), 7, () -> own, _ -> {
         askedCount++;
         return reply;
     });

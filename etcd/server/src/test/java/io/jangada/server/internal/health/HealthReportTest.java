@@ -71,10 +71,10 @@ class HealthReportTest {
                 Split.NONE);
         member.peers = Collections.nCopies(99, new PeerFacts(name, name, 1));
         member.origin = new OriginFacts(Origin.PLAIN.forced(5), IntStream.range(0, 99).boxed()
-                .collect(Collectors.toMap(i -> name + i, i -> Origin.PLAIN)));
+                .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)));
         member.lag = new LagFacts(0, Duration.ZERO, true,
                 IntStream.range(0, 99).boxed()
-                        .collect(Collectors.toMap(i -> name + i, i -> 9_999L)));
+                        .collect(Collectors.toMap(i -> name + i, _ -> 9_999L)));
         member.disk = new DiskFacts(false,
                 Collections.nCopies(2, new DiskFacts.Room(Path.of("d"), 0, 1)),
                 Duration.ofDays(1), Duration.ZERO, true, List.of(Path.of("f")));

@@ -39,7 +39,7 @@ class LoadHistoryTest {
 
     private Ticket askForAll(String user, Lane lane) {
         Ticket ticket = call(user);
-        ticket.ask(lane, ticket.capacity(lane), Runnable::run, turn -> {});
+        ticket.ask(lane, ticket.capacity(lane), Runnable::run, _ -> {});
         return ticket;
     }
 
@@ -94,7 +94,7 @@ class LoadHistoryTest {
     void findingSaysIfAClientWaitsOnlyForItself() {
         Ticket first = call("ann");
         first.ask(Lane.LARGE_RESPONSES, first.capacity(Lane.LARGE_RESPONSES) - 1, Runnable::run,
-                turn -> {});
+                _ -> {});
         askForAll("ann", Lane.LARGE_RESPONSES);
         after(1_000);
 

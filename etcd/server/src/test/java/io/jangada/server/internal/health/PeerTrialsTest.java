@@ -21,7 +21,7 @@ class PeerTrialsTest {
     private List<Link> links = List.of(FIRST);
     private final PeerTrials trials = new PeerTrials(loops.loop("server", failure -> {
         throw new AssertionError(failure);
-    }), () -> links, peer -> {
+    }), () -> links, _ -> {
         begun.add(new CompletableFuture<>());
         return begun.getLast();
     });
@@ -53,7 +53,7 @@ class PeerTrialsTest {
 
     @Test
     void callersShareOneRoundAfterThePause() {
-        var unusedFirst = trials.nextRound();
+        var _ = trials.nextRound();
         end("");
         assertThat(trials.nextRound()).isSameAs(trials.nextRound()).isNotDone();
         assertThat(begun).hasSize(1);

@@ -84,8 +84,8 @@ class RecentClientsTest {
         request("out", 0, 1_000_000);
         Ticket holder = call("memory");
         holder.hold(1_000);
-        holder.ask(Lane.LONG_READS, holder.capacity(Lane.LONG_READS), Runnable::run, turn -> {});
-        call("waited").ask(Lane.LONG_READS, 1, Runnable::run, turn -> {});
+        holder.ask(Lane.LONG_READS, holder.capacity(Lane.LONG_READS), Runnable::run, _ -> {});
+        call("waited").ask(Lane.LONG_READS, 1, Runnable::run, _ -> {});
         call("refused").countRefusal(Lane.LONG_READS);
         pass(1);
 

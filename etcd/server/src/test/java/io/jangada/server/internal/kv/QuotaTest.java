@@ -240,7 +240,7 @@ class QuotaTest {
         try {
             quota.check(Quota.bytes(put("k", VALUE_BYTES, 0).getPut()));
             return true;
-        } catch (RequestRejected full) {
+        } catch (RequestRejected _) {
             settle();
             return false;
         }

@@ -42,7 +42,7 @@ class RangeStreamTest {
                 OneMember.config(folder.resolve("data")).maxRequestBytes(4_096).build());
         kv = KVGrpc.newBlockingStub(member.channel());
         for (int i = 0; i < KEYS; i++) {
-            var ignored = kv.put(PutRequest.newBuilder()
+            var _ = kv.put(PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8(String.format("k%03d", i)))
                     .setValue(ByteString.copyFrom(new byte[i < 100 ? 10 : 300])).build());
         }
@@ -99,7 +99,7 @@ class RangeStreamTest {
             }
             Iterator<RangeStreamResponse> parts = its.rangeStream(everything().build());
             parts.next();
-            var ignored = its.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("late"))
+            var _ = its.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("late"))
                     .setValue(value).build());
             RangeResponse end = Lists.newArrayList(parts).getLast().getRangeResponse();
             assertThat(end.getHeader().getRevision()).isEqualTo(last);
@@ -135,7 +135,7 @@ class RangeStreamTest {
         try (OneMember other = OneMember.start(OneMember.config(folder).build())) {
             var calls = KVGrpc.newBlockingStub(other.channel());
             for (String key : List.of("c", "a", "e", "b", "d")) {
-                var ignored = calls.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                var _ = calls.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFrom(new byte[1_000_000])).build());
             }
             RangeRequest.Builder byAge = everything().setSortTarget(RangeRequest.SortTarget.CREATE);
@@ -160,7 +160,7 @@ class RangeStreamTest {
                 .hasMessageContaining("etcdserver: key is not provided");
         assertThatThrownBy(() -> stream(everything().setRevision(10_000).build()))
                 .hasMessageContaining("required revision is a future revision");
-        var ignored = kv.compact(CompactionRequest.newBuilder().setRevision(20).build());
+        var _ = kv.compact(CompactionRequest.newBuilder().setRevision(20).build());
         assertThatThrownBy(() -> stream(everything().setRevision(19).build()))
                 .hasMessageContaining("required revision has been compacted");
     }

@@ -72,10 +72,10 @@ final class ScheduledMember {
         kv = new KvService(member, quota, ranges, access, List.of());
         LeaderDesk desk = new LeaderDesk(member,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO),
-                new ClusterChanges(member, peer -> true));
+                new ClusterChanges(member, _ -> true));
         leases = new LeaseService(member, quota, new SplittableRandom(1),
                 new LeaderCalls(member, desk,
-                        (peer, question, patience) -> CompletableFuture
+                        (_, _, _) -> CompletableFuture
                                 .completedFuture(new AskResult.Refused())));
         queues = new QueueAccess(member,
                 WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(), kv,
@@ -92,7 +92,7 @@ final class ScheduledMember {
         ApplyBatch batch = store.beginBatch();
         WriteTxn txn = batch.begin();
         for (int i = 0; i < count; i++) {
-            var ignored = txn.put(ByteString.copyFromUtf8(prefix + i),
+            var _ = txn.put(ByteString.copyFromUtf8(prefix + i),
                     ByteString.copyFrom(new byte[valueBytes]), 0);
         }
         txn.commit();

@@ -138,7 +138,7 @@ class ScheduledReadsTest {
     @EnumSource(names = {"NONE", "DESCEND"})
     void slowListsLeaveMemoryForTheirConnection(SortOrder order) {
         var lists = IntStream.range(0, 3)
-                .mapToObj(i -> range(prefix("pod").setSortOrder(order).build())).toList();
+                .mapToObj(_ -> range(prefix("pod").setSortOrder(order).build())).toList();
         lists.forEach(TicketClient::freeze);
         one.run(1);
 
@@ -151,7 +151,7 @@ class ScheduledReadsTest {
 
     @Test
     void aStreamSendsSmallMessagesWhileItsConnectionHoldsMuch() {
-        var unread = IntStream.range(0, 2).mapToObj(i -> range(LIST)).toList();
+        var unread = IntStream.range(0, 2).mapToObj(_ -> range(LIST)).toList();
         unread.forEach(TicketClient::freeze);
         one.run(1);
 
@@ -269,7 +269,7 @@ class ScheduledReadsTest {
             Turn occupied = one.occupy(Lane.LONG_READS);
             var hash = one.call("a",
                     new MaintenanceService(one.member, backups,
-                            revision -> Optional.empty())::hashKV,
+                            _ -> Optional.empty())::hashKV,
                     HashKVRequest.getDefaultInstance());
             one.run(1);
             assertThat(hash.status()).isEmpty();

@@ -178,7 +178,7 @@ class ScheduledWritesTest {
     @Test
     void writesWaitWhileTheStateMachineIsBusy() {
         List<Integer> waiting = new ArrayList<>();
-        var ignored = one.member.node().read(Consistency.LINEARIZABLE, () -> {
+        var _ = one.member.node().read(Consistency.LINEARIZABLE, () -> {
             batches(one, 10);
             one.run(1);
             return waiting.add(one.load(Lane.LARGE_WRITES).waiting());
@@ -269,7 +269,7 @@ class ScheduledWritesTest {
         assertThat(holder.isOk()).isTrue();
         assertThat(AppliedLog.count(one.store)).isEqualTo(2);
 
-        var ignored = one.occupy(Lane.SMALL_WRITES);
+        var _ = one.occupy(Lane.SMALL_WRITES);
         next.cancel();
         var compaction = one.call("a", one.kv::compact,
                 CompactionRequest.newBuilder().setRevision(2).build());
@@ -281,7 +281,7 @@ class ScheduledWritesTest {
     @Test
     void lockThatHasGrantedItsLeaseDoesNotLookRefused() {
         var granted = one.call("a", new LockService(one.queues)::lock, LOCK);
-        var ignored = one.occupy(Lane.SMALL_WRITES);
+        var _ = one.occupy(Lane.SMALL_WRITES);
         var waiting = one.call("a", new LockService(one.queues)::lock, LOCK);
         one.run(1);
         assertThat(one.load(Lane.SMALL_WRITES).waiting()).isEqualTo(2);

@@ -91,7 +91,7 @@ class TxnCallTest {
             AccessControl access = new AccessControl(auth, store,
                     new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> index,
                             new SplittableRandom(1)),
-                    (caughtUp, failed) -> caughtUp.run());
+                    (caughtUp, _) -> caughtUp.run());
             TxnCall.requirePermission(access, Caller.ANONYMOUS, List.of(TOLD));
 
             for (String name : List.of("root", "u")) {

@@ -36,8 +36,8 @@ class SlowLeaderTest {
         calls = new LeaderCalls(follower,
                 new LeaderDesk(follower,
                         new LeaseKeeper(follower.loop(), loops.clock(), Duration.ZERO),
-                        new ClusterChanges(follower, peer -> true)),
-                (leader, question, patience) -> {
+                        new ClusterChanges(follower, _ -> true)),
+                (_, _, _) -> {
                     asked.add(new CompletableFuture<>());
                     return asked.getLast();
                 });

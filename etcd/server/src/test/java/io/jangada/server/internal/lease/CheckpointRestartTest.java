@@ -26,7 +26,7 @@ class CheckpointRestartTest {
     void restartDoesNotGiveALeaseItsFullTimeAgain(@TempDir Path folder) throws Exception {
         try (OneMember member = OneMember.start(OneMember.config(folder).build(),
                 ServerOptions.DEFAULT.withLeaseCheckpointInterval(Duration.ofMinutes(5)))) {
-            var ignored = LeaseGrpc.newBlockingStub(member.channel())
+            var _ = LeaseGrpc.newBlockingStub(member.channel())
                     .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3_600).build());
             assertThat(timeToLive(member).getTTL()).isGreaterThan(3_400);
             long before = appliedIndex(member);

@@ -42,7 +42,7 @@ class CheckpointsTest {
 
     private void assertNextLeaderGivesTheFullTime() {
         cluster.loseLeader();
-        var ignored = cluster.renew(LEASE + 1); // Any question makes it try to read the checkpoints.
+        var _ = cluster.renew(LEASE + 1); // Any question makes it try to read the checkpoints.
         assertThat(cluster.remainingSeconds(LEASE)).isEqualTo(TTL);
     }
 
@@ -113,7 +113,7 @@ class CheckpointsTest {
     @Test
     void renewalFindsNoLeaseIfItIsRevokedBeforeTheRemoval() {
         awaitCheckpoint();
-        var ignored = cluster.propose(revoke(LEASE));
+        var _ = cluster.propose(revoke(LEASE));
         assertThat(cluster.await(cluster.renew(LEASE))).isZero();
     }
 
@@ -124,7 +124,7 @@ class CheckpointsTest {
         cluster.pass(Duration.ofMillis(498));
         long before = cluster.lastIndex();
         cluster.advance(INTERVAL_SECONDS);
-        var ignored = cluster.propose(revoke(LEASE));
+        var _ = cluster.propose(revoke(LEASE));
         cluster.apply(grant(LEASE, TTL));
         cluster.pass(1);
         assertThat(cluster.lastIndex()).isEqualTo(before + 3);

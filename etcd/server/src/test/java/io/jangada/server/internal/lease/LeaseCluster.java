@@ -41,7 +41,7 @@ final class LeaseCluster {
 
     private final VirtualMember virtual = new VirtualMember();
     private final LoopbackHub hub = new LoopbackHub(
-            (parcel, deliver, lose) -> virtual.loop().schedule(deliver, LINK_NANOS));
+            (_, deliver, _) -> virtual.loop().schedule(deliver, LINK_NANOS));
     private final List<Seat> seats = new ArrayList<>();
     private Seat leader;
 
@@ -54,7 +54,7 @@ final class LeaseCluster {
         }
 
         LeaderDesk desk() {
-            return new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
+            return new LeaderDesk(member, keeper, new ClusterChanges(member, _ -> true));
         }
     }
 
@@ -110,7 +110,7 @@ final class LeaseCluster {
 
     void moveLeaderTo(int id) {
         pass(1);
-        var ignored = leader.member.node().transferLeadership(id);
+        var _ = leader.member.node().transferLeadership(id);
         leader = seats.get(id - 1);
         until(() -> leader.member.status().isLeader());
     }
@@ -146,7 +146,7 @@ final class LeaseCluster {
     /** Renews as a client of the member {@code id} does: with retries. The result is {@link #AGAIN} if they all fail. */
     CompletableFuture<Long> renewAt(int id, long lease) {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
-        new LeaderCalls(member(id), seats.get(id - 1).desk(), (peer, question, patience) -> {
+        new LeaderCalls(member(id), seats.get(id - 1).desk(), (peer, question, _) -> {
             CompletableFuture<AskResult> reply = new CompletableFuture<>();
             seats.get(IDS.indexOf(peer)).desk().answerPeer(
                     (ServerQuestion.ForLeader) ServerQuestion.decode(question).orElseThrow(),
@@ -165,7 +165,7 @@ final class LeaseCluster {
     void commitUnapplied(int id, InternalRaftRequest.Builder request) {
         virtual.applyPause().begin();
         long index = lastIndex() + 1;
-        var ignored = member(id).node().propose(AppliedLog.bytes(request));
+        var _ = member(id).node().propose(AppliedLog.bytes(request));
         until(() -> leader.member.status().commit() >= index);
     }
 
@@ -181,7 +181,7 @@ final class LeaseCluster {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         leader.member.readIndex(() -> leader.keeper.remaining(lease,
                 nanos -> answer.complete(Duration.ofNanos(nanos.orElseThrow()).toSeconds()),
-                () -> answer.complete(AGAIN)), error -> answer.complete(AGAIN));
+                () -> answer.complete(AGAIN)), _ -> answer.complete(AGAIN));
         return await(answer);
     }
 

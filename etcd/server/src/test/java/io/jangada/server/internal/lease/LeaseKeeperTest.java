@@ -92,7 +92,7 @@ class LeaseKeeperTest {
         LocalMember member = virtual.start(store, committed);
         LeaseKeeper keeper = new LeaseKeeper(virtual.loop(), loops.clock(), Duration.ZERO);
         assertThat(loops.runUntil(() -> member.status().isLeader(), LONG)).isTrue();
-        var unusedEnd = member.node().stop();
+        var _ = member.node().stop();
         assertThat(loops.runUntil(() -> member.status().stopped(), LONG)).isTrue();
         store.close();
         keeper.start(member);

@@ -50,7 +50,7 @@ final class AppliedEffectsTest {
                     new CompactionPace(1, Duration.ofMillis(10)),
                     new LeaseKeeper(loop, loops.clock(), Duration.ZERO),
                     new CorruptionChecker(CorruptionConfig.DEFAULT, 1, () -> false,
-                            ignored -> {}),
+                            _ -> {}),
                     new Restrictions(), new ServerMetrics(false).store(), loops.clock(),
                     new LargeEntries(Long.MAX_VALUE, () -> false)).restored();
             loops.runFor(Duration.ofSeconds(1));

@@ -31,7 +31,7 @@ class AssembledMemberTest {
         CompletableFuture<AssembledMember> starting = new CompletableFuture<>();
         Platform platform = new RealPlatform(config, network -> {
             starting.join().failed(reason);
-            starting.join().stopped().exceptionally(failure -> null).join();
+            starting.join().stopped().exceptionally(_ -> null).join();
             return network;
         });
         AssembledMember member = member(config, platform);
@@ -53,7 +53,7 @@ class AssembledMemberTest {
     /** The failed start closes the loop on which the removal has scheduled the stop. */
     @Test
     void removedMemberStopsIfItsStartFailsMeanwhile(@TempDir Path folder) throws Exception {
-        AssembledMember member = startRemoved(folder, starting -> {
+        AssembledMember member = startRemoved(folder, _ -> {
             throw new IllegalStateException("for a test");
         });
 
@@ -74,10 +74,10 @@ class AssembledMemberTest {
         CompletableFuture<AssembledMember> starting = new CompletableFuture<>();
         Platform real = new RealPlatform(config, network -> before(Network.class, network, "start",
                 arguments -> listener.complete((NetworkListener) arguments[0])));
-        starting.complete(member(config, before(Platform.class, real, "warmUp", arguments -> {
+        starting.complete(member(config, before(Platform.class, real, "warmUp", _ -> {
             AssembledMember member = starting.join();
             listener.join().removedBy(member.host().network().stats().get(0).id());
-            member.ready().exceptionally(removed -> null).join();
+            member.ready().exceptionally(_ -> null).join();
             then.accept(member);
         })));
 
@@ -88,7 +88,7 @@ class AssembledMemberTest {
     /** Wraps {@code real}, so that {@code hook} gets the arguments before each call of the method {@code name}. */
     private static <T> T before(Class<T> type, T real, String name, Consumer<Object[]> hook) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (method.getName().equals(name)) {
                         hook.accept(arguments);
                     }
@@ -98,6 +98,6 @@ class AssembledMemberTest {
 
     private static AssembledMember member(ServerConfig config, Platform platform) {
         return new AssembledMember(config, ServerOptions.DEFAULT, platform, new StopExceptions(
-                why -> new Exception(why.message()), failure -> Optional.empty()));
+                why -> new Exception(why.message()), _ -> Optional.empty()));
     }
 }

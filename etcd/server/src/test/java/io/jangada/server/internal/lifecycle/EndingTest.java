@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class EndingTest {
     private final Ending ending = new Ending(Runnable::run,
             new StopExceptions(reason -> new Exception(reason.message()),
-                    failure -> Optional.empty()),
+                    _ -> Optional.empty()),
             () -> CompletableFuture.completedFuture(null));
 
     /** A timer that still runs during the stop may find the store closed. */

@@ -156,7 +156,7 @@ class JoiningTest {
         try {
             try (OneMember one = OneMember.start(config("one", urls.get(0)).build())) {
                 for (int i = 1; i < urls.size(); i++) {
-                    var ignored = ClusterGrpc.newBlockingStub(one.channel()).memberAdd(
+                    var _ = ClusterGrpc.newBlockingStub(one.channel()).memberAdd(
                             MemberAddRequest.newBuilder().addPeerURLs(urls.get(i)).build());
                     String name = "m" + i;
                     others.add(EtcdServer.start(joining(config(name, urls.get(i)),
@@ -164,7 +164,7 @@ class JoiningTest {
                     others.getLast().ready().get();
                 }
                 awaitVotes(others.getLast(), urls.size());
-                var ignored = KVGrpc.newBlockingStub(one.channel())
+                var _ = KVGrpc.newBlockingStub(one.channel())
                         .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
             }
             Files.move(folder.resolve("one"), folder.resolve("lost"));
@@ -255,7 +255,7 @@ class JoiningTest {
         String first = freeUrl();
         String second = freeUrl();
         try (OneMember one = OneMember.start(config("one", first).build())) {
-            var ignored = ClusterGrpc.newBlockingStub(one.channel()).memberAdd(MemberAddRequest
+            var _ = ClusterGrpc.newBlockingStub(one.channel()).memberAdd(MemberAddRequest
                     .newBuilder().addPeerURLs(second).setIsLearner(true).build());
             try (EtcdServer learner = EtcdServer.start(joining(config("two", second),
                     "one=" + first + ",two=" + second))) {
@@ -328,7 +328,7 @@ class JoiningTest {
     void joiningWithoutAnotherMemberToAskIsRefused() {
         assertThatThrownBy(() -> {
             String own = freeUrl();
-            var ignored = EtcdServer.start(joining(config("two", own), "two=" + own));
+            var _ = EtcdServer.start(joining(config("two", own), "two=" + own));
         }).isInstanceOf(StartException.class).hasMessageContaining("names no other member to ask");
         assertThat(folder).isEmptyDirectory();
     }

@@ -19,7 +19,7 @@ class MemberObserverTest {
         MemberObserver observer = new MemberObserver(1,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO), metrics,
                 () -> {}, () -> {},
-                failure -> {});
+                _ -> {});
         observer.leaderChanged(2, 1);
         observer.leaderChanged(0, 2);
         observer.leaderChanged(3, 2);

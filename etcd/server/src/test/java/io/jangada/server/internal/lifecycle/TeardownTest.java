@@ -19,7 +19,7 @@ class TeardownTest {
     @ValueSource(strings = {"clients", "server", "watch", "readers"})
     void dataClosesAfterThePortsAndTheLastTasks(String thread) {
         ThreadWorkers workers = new ThreadWorkers("m", Sizes.ofProcess());
-        ServerThreads threads = new ServerThreads("m", workers, failure -> {});
+        ServerThreads threads = new ServerThreads("m", workers, _ -> {});
         Executor user = switch (thread) {
             case "clients" -> workers.clientLoops();
             case "server" -> threads.serverLoop();
@@ -29,11 +29,11 @@ class TeardownTest {
         Teardown teardown = new Teardown(workers);
         List<String> events = new CopyOnWriteArrayList<>();
         CompletableFuture<Boolean> storeClosed = new CompletableFuture<>();
-        AutoCloseable unusedPorts = teardown.own(() -> user.execute(() -> events.add(
+        AutoCloseable _ = teardown.own(() -> user.execute(() -> events.add(
                 storeClosed.completeOnTimeout(false, 400, TimeUnit.MILLISECONDS).join()
                         ? "too late"
                         : "read")));
-        AutoCloseable unusedStore = teardown.ownData(() -> {
+        AutoCloseable _ = teardown.ownData(() -> {
             events.add("close");
             storeClosed.complete(true);
         });

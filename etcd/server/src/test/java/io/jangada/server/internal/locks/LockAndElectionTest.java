@@ -67,7 +67,7 @@ class LockAndElectionTest {
     }
 
     private void revoke(long lease) {
-        var ignored = LeaseGrpc.newBlockingStub(channel)
+        var _ = LeaseGrpc.newBlockingStub(channel)
                 .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
@@ -77,7 +77,7 @@ class LockAndElectionTest {
     }
 
     private void unlock(LockResponse held) {
-        var ignored = LockGrpc.newBlockingStub(channel)
+        var _ = LockGrpc.newBlockingStub(channel)
                 .unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
     }
 

@@ -69,18 +69,18 @@ class QueuesTest {
         SimpleTokens tokens = new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                 new SplittableRandom(1));
         AccessControl access = new AccessControl(auth, store, tokens,
-                (caughtUp, failed) -> caughtUp.run());
+                (caughtUp, _) -> caughtUp.run());
         ranges = new LongRanges();
         Quota quota = new Quota(member);
         LeaderDesk desk = new LeaderDesk(member,
                 new LeaseKeeper(virtual.loop(), virtual.loops().clock(), Duration.ZERO),
-                new ClusterChanges(member, peer -> true));
+                new ClusterChanges(member, _ -> true));
         queues = new QueueAccess(member,
                 WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT), virtual.loop(),
                 new KvService(member, quota, ranges, access, List.of()),
                 new LeaseService(member, quota, new SplittableRandom(1),
                         new LeaderCalls(member, desk,
-                                (peer, question, patience) -> CompletableFuture
+                                (_, _, _) -> CompletableFuture
                                         .completedFuture(new AskResult.Refused()))));
     }
 

@@ -32,7 +32,7 @@ class LostWriteTest {
     private final List<LocalMember> members = new ArrayList<>();
     private final List<EtcdError> errors = new ArrayList<>();
     private final List<Long> revisions = new ArrayList<>();
-    private Predicate<Courier.Parcel> loses = parcel -> false;
+    private Predicate<Courier.Parcel> loses = _ -> false;
     private final LoopbackHub hub = new LoopbackHub(
             (parcel, deliver, lose) -> (loses.test(parcel) ? lose : deliver).run());
     private LocalMember leader;
@@ -100,7 +100,7 @@ class LostWriteTest {
         put(leader);
         pass(3);
 
-        loses = parcel -> false;
+        loses = _ -> false;
         pass(1);
 
         assertThat(errors).isEmpty();

@@ -42,7 +42,7 @@ class RetriesTest {
         assertThat(reserve(retries)).isFalse();
         assertThat(errors).containsExactly(EtcdError.TOO_MANY_REQUESTS);
 
-        retries.schedule(answer, loops.clock().nanos(), ignored -> {});
+        retries.schedule(answer, loops.clock().nanos(), _ -> {});
         loops.runFor(Duration.ofSeconds(1));
         assertThat(List.of(reserve(retries), reserve(retries))).containsExactly(true, false);
     }

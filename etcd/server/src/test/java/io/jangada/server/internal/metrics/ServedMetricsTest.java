@@ -224,7 +224,7 @@ class ServedMetricsTest {
     }
 
     private static void put(OneMember member) {
-        var ignored = KVGrpc.newBlockingStub(member.channel())
+        var _ = KVGrpc.newBlockingStub(member.channel())
                 .put(PutRequest.newBuilder().setKey(KEY).build());
     }
 

@@ -44,7 +44,7 @@ class EtcdRollbackTest {
 
         void importAndPut(Path folder) throws Exception {
             try (OneMember member = OneMember.start(etcd.config(folder))) {
-                var ignored = KVGrpc.newBlockingStub(member.channel())
+                var _ = KVGrpc.newBlockingStub(member.channel())
                         .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
             }
         }

@@ -106,7 +106,7 @@ final class Machines implements AutoCloseable {
 
     /** Adds {@code machine} at the member {@code at}, and waits until it serves. It asks all machines for the cluster. */
     void add(int machine, int at, boolean isLearner) throws Exception {
-        var ignored = members(at).memberAdd(MemberAddRequest.newBuilder()
+        var _ = members(at).memberAdd(MemberAddRequest.newBuilder()
                 .addPeerURLs(peerUrl(machine)).setIsLearner(isLearner).build());
         join(machine);
         if (!isLearner) {
@@ -188,7 +188,7 @@ final class Machines implements AutoCloseable {
     void restore(Path file, int... machines) throws Exception {
         wipe(machines);
         for (int machine : machines) {
-            var ignored = Restoration.restore(config(machine), file, false, RevisionBump.NONE);
+            var _ = Restoration.restore(config(machine), file, false, RevisionBump.NONE);
         }
     }
 
@@ -215,7 +215,7 @@ final class Machines implements AutoCloseable {
     private static boolean succeeds(Supplier<?> call) {
         try {
             return call.get() != null;
-        } catch (StatusRuntimeException refused) {
+        } catch (StatusRuntimeException _) {
             return false;
         }
     }

@@ -33,7 +33,7 @@ class DefragmentLimitTest {
         LocalMember member = new VirtualMember().start(store,
                 new Applier(store, List.of(), new ApplyObserver() {}));
         try (var backups = new SnapshotStreams(member)) {
-            var service = new MaintenanceService(member, backups, revision -> Optional.empty());
+            var service = new MaintenanceService(member, backups, _ -> Optional.empty());
             List<CompletableFuture<Status>> accepted = Stream.generate(() -> defragment(service))
                     .limit(1 + WAITING_MAX).toList();
 

@@ -61,7 +61,7 @@ class FailedReadTest {
                 new AccessControl(auth, store,
                         new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0,
                                 new SplittableRandom(1)),
-                        (caughtUp, failed) -> caughtUp.run()),
+                        (caughtUp, _) -> caughtUp.run()),
                 List.of());
     }
 
@@ -71,8 +71,8 @@ class FailedReadTest {
         keeper.start(member);
         keeper.leadershipChanged();
         virtual.loops().runFor(Duration.ofSeconds(1));
-        LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
-        return new LeaderCalls(member, desk, (peer, question, patience) -> CompletableFuture
+        LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, _ -> true));
+        return new LeaderCalls(member, desk, (_, _, _) -> CompletableFuture
                 .completedFuture(new AskResult.Refused()));
     }
 

@@ -61,9 +61,9 @@ class KeepAliveStreamTest {
         LocalMember member = members.get(0);
         keeper.start(member);
         elect(member);
-        LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, peer -> true));
+        LeaderDesk desk = new LeaderDesk(member, keeper, new ClusterChanges(member, _ -> true));
         stream = new KeepAliveStream(member,
-                new LeaderCalls(member, desk, (peer, question, patience) -> CompletableFuture
+                new LeaderCalls(member, desk, (_, _, _) -> CompletableFuture
                         .completedFuture(new AskResult.Refused())),
                 Ticket.UNSCHEDULED,
                 client);
@@ -71,7 +71,7 @@ class KeepAliveStreamTest {
 
     private void elect(LocalMember next) {
         assertThat(loops.runUntil(() -> next.status().leader() != 0, LONG)).isTrue();
-        var ignored = members.get(IDS.indexOf(next.status().leader())).node()
+        var _ = members.get(IDS.indexOf(next.status().leader())).node()
                 .transferLeadership(next.memberId());
         assertThat(loops.runUntil(() -> next.status().isLeader(), LONG)).isTrue();
         keeper.leadershipChanged();

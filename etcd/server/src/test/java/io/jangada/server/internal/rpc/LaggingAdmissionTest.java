@@ -42,7 +42,7 @@ class LaggingAdmissionTest {
         ApplyBatch missed = one.store.beginBatch();
         WriteTxn txn = missed.begin();
         txn.deleteRange(new KeyRange(ByteString.copyFromUtf8("k1"), ByteString.EMPTY), Content.KEYS,
-                ignored -> {});
+                _ -> {});
         txn.commit();
         missed.commit();
         one.settle();

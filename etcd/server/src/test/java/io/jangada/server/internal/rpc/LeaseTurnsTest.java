@@ -53,8 +53,8 @@ class LeaseTurnsTest {
             new SplittableRandom(1),
             new LeaderCalls(one.member,
                     new LeaderDesk(one.member, keeper,
-                            new ClusterChanges(one.member, peer -> true)),
-                    (peer, question, patience) -> new CompletableFuture<>()));
+                            new ClusterChanges(one.member, _ -> true)),
+                    (_, _, _) -> new CompletableFuture<>()));
 
     LeaseTurnsTest() throws Exception {
         LongStream.rangeClosed(1, LEASES).forEach(id -> one.propose(grant(id, 600)));
@@ -84,7 +84,7 @@ class LeaseTurnsTest {
     }
 
     private void revokeBy(Ticket ticket, long lease) {
-        List<LeaseRevokeResponse> ignored = call(ticket,
+        List<LeaseRevokeResponse> _ = call(ticket,
                 out -> service.leaseRevoke(out.context(), revoke(lease).getLeaseRevoke(), out));
     }
 

@@ -97,7 +97,7 @@ class SchedulerTest {
         for (int i = 0; i < 300; i++) {
             Ticket stream = open(i / 100 + "/" + i / 10);
             stream.markStream();
-            stream.ask(lane, MIB, Runnable::run, unread -> {});
+            stream.ask(lane, MIB, Runnable::run, _ -> {});
         }
         assertThat(load(lane).used()).isGreaterThanOrEqualTo(load(lane).capacity());
 
@@ -117,7 +117,7 @@ class SchedulerTest {
         }
         Ticket stream = open("a/1");
         stream.markStream();
-        stream.ask(Lane.LARGE_RESPONSES, MIB, Runnable::run, turn -> served.add("stream"));
+        stream.ask(Lane.LARGE_RESPONSES, MIB, Runnable::run, _ -> served.add("stream"));
 
         endAll();
 
@@ -275,7 +275,7 @@ class SchedulerTest {
     @Test
     void turnThatCannotStartGoesToTheNext() {
         ask("a/1", Lane.LONG_READS, 2);
-        open("b/1").ask(Lane.LONG_READS, 2, task -> {
+        open("b/1").ask(Lane.LONG_READS, 2, _ -> {
             throw new RejectedExecutionException();
         }, turns::add);
         ask("c/1", Lane.LONG_READS, 2);

@@ -198,7 +198,7 @@ class Http2ServerTest {
         assertThat(frames).containsExactly("end 14 null", "reset 0");
         assertThat(events).endsWith("complete");
 
-        var ignored = codec.encoder().frameWriter().writeData(context, 1, message(1), 0, false,
+        var _ = codec.encoder().frameWriter().writeData(context, 1, message(1), 0, false,
                 context.newPromise());
         client.flush();
         carry(client, server);
@@ -210,7 +210,7 @@ class Http2ServerTest {
     void requestsWaitAtTheClientUntilTheServiceAsksAndHoldUpNoOtherCall() {
         wanted = 0;
         begin(1, headers(WATCH));
-        IntStream.range(0, 100).forEach(i -> send(1, message(50_000), false));
+        IntStream.range(0, 100).forEach(_ -> send(1, message(50_000), false));
         assertThat(memory.metric().usedDirectMemory()).isBetween(1L,
                 2L * Http2Calls.STREAM_WINDOW_BYTES);
         wanted = 1;
@@ -402,7 +402,7 @@ class Http2ServerTest {
         begin(1, headers(WATCH).set("grpc-timeout", "9H"));
         pass(Duration.ofHours(2));
         assertThat(frames).containsExactly("ping");
-        var ignored = server.pipeline().firstContext().close();
+        var _ = server.pipeline().firstContext().close();
         server.runPendingTasks();
         assertThat(server.runScheduledPendingTasks()).isEqualTo(-1);
     }
@@ -425,7 +425,7 @@ class Http2ServerTest {
     }
 
     private void sendAtOnce(String name, String value) {
-        var ignored = codec.encoder().writeHeaders(context, 1,
+        var _ = codec.encoder().writeHeaders(context, 1,
                 new DefaultHttp2Headers(false).add(headers(RANGE)).add(name, value), 0, false,
                 context.newPromise());
         send(1, message(1), true);
@@ -434,7 +434,7 @@ class Http2ServerTest {
     @Test
     void headersCountForTheirClientInTransitAndWhileTheCallIsOpen() {
         long idleBytes = scheduler.clients().get(0).heldBytes();
-        var ignored = codec.encoder().writeHeaders(context, 1,
+        var _ = codec.encoder().writeHeaders(context, 1,
                 headers(WATCH).set("long", "~".repeat(7_000)), 0, false, context.newPromise());
         client.flush();
         server.writeInbound(client.<ByteBuf>readOutbound()); // The head of the frame.
@@ -538,7 +538,7 @@ class Http2ServerTest {
 
     @Test
     void drainWaitsForACallThatCrossesItsGoAway() {
-        var ignored = codec.encoder().writeHeaders(context, 1,
+        var _ = codec.encoder().writeHeaders(context, 1,
                 headers("/etcdserverpb.KV/Put"), 0, false, context.newPromise());
         var drained = ConnectionDrain.begin(server);
         server.runPendingTasks();
@@ -590,9 +590,9 @@ class Http2ServerTest {
 
         // The client's codec would begin no call after a GOAWAY.
         Http2FrameWriter writer = codec.encoder().frameWriter();
-        var ignored = writer.writeHeaders(context, 3, headers(RANGE), 0, false,
+        var _ = writer.writeHeaders(context, 3, headers(RANGE), 0, false,
                 context.newPromise());
-        ignored = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, true,
+        var _ = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, true,
                 context.newPromise());
         send(1, message(1), true);
         calls.get(0).call.close(Status.OK, new Metadata());
@@ -604,7 +604,7 @@ class Http2ServerTest {
     }
 
     private void announce(Http2Settings settings) {
-        var ignored = codec.encoder().writeSettings(context, settings, context.newPromise());
+        var _ = codec.encoder().writeSettings(context, settings, context.newPromise());
         exchange();
     }
 
@@ -701,19 +701,19 @@ class Http2ServerTest {
     }
 
     private void begin(int stream, Http2Headers headers) {
-        var ignored = codec.encoder().writeHeaders(context, stream, headers, 0, false,
+        var _ = codec.encoder().writeHeaders(context, stream, headers, 0, false,
                 context.newPromise());
         exchange();
     }
 
     private void send(int stream, ByteBuf data, boolean isLast) {
-        var ignored = codec.encoder().writeData(context, stream, data, 0, isLast,
+        var _ = codec.encoder().writeData(context, stream, data, 0, isLast,
                 context.newPromise());
         exchange();
     }
 
     private void ping() {
-        var ignored = codec.encoder().writePing(context, false, 1, context.newPromise());
+        var _ = codec.encoder().writePing(context, false, 1, context.newPromise());
         exchange();
     }
 

@@ -92,7 +92,7 @@ final class HttpConnection implements AutoCloseable {
     @Override
     public void close() {
         if (channel.isOpen()) {
-            var ignored = channel.pipeline().firstContext().close();
+            var _ = channel.pipeline().firstContext().close();
         }
         channel.finishAndReleaseAll();
     }

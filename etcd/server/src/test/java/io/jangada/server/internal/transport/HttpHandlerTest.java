@@ -81,7 +81,7 @@ class HttpHandlerTest {
     @Test
     void http10AnswerOfUnknownLengthEndsWithTheConnection() {
         client.say("GET /1 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-        var ignored = asked.get(0).piece(Unpooled.copiedBuffer("one", StandardCharsets.UTF_8));
+        var _ = asked.get(0).piece(Unpooled.copiedBuffer("one", StandardCharsets.UTF_8));
         asked.get(0).end();
         connection.runPendingTasks();
         assertThat(client.heard()).doesNotContain("chunked").endsWith("\r\n\r\none");

@@ -29,7 +29,7 @@ class LongHeadersTest {
     /** Sends the bytes one by one, because a frame may arrive in any pieces. */
     private void say(ByteBuf bytes) {
         while (bytes.isReadable() && channel.isOpen()) {
-            boolean ignored = channel.writeInbound(bytes.readRetainedSlice(1));
+            boolean _ = channel.writeInbound(bytes.readRetainedSlice(1));
         }
         bytes.release();
     }

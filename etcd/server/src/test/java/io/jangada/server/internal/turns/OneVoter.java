@@ -31,7 +31,7 @@ public final class OneVoter {
 
     /** Proposes {@code request} without waiting. */
     public void propose(InternalRaftRequest.Builder request) {
-        var ignored = member.node().propose(bytes(request));
+        var _ = member.node().propose(bytes(request));
     }
 
     public void apply(InternalRaftRequest.Builder request) {

@@ -77,12 +77,12 @@ class EventTurnsTest {
         hub = WatchHub.attach(store, virtual.loop(), WatchLimits.DEFAULT);
         access = new AccessControl(auth, store,
                 new SimpleTokens(Duration.ofMinutes(1), () -> 0, () -> 0, new SplittableRandom(1)),
-                (caughtUp, failed) -> caughtUp.run());
+                (caughtUp, _) -> caughtUp.run());
     }
 
     @Test
     void slowReadersWaitForTheirTurnsAndKeepTheirStreams() {
-        List<Watcher> all = IntStream.range(0, 20).mapToObj(i -> new Peer().watch("a")).toList();
+        List<Watcher> all = IntStream.range(0, 20).mapToObj(_ -> new Peer().watch("a")).toList();
         readAll();
         put(LARGE_BYTES, "a");
         for (int second = 0; second < 200; second++) {
@@ -136,7 +136,7 @@ class EventTurnsTest {
             put(valueBytes, "a");
         }
         Peer peer = new Peer();
-        List<Watcher> all = IntStream.range(0, 3).mapToObj(i -> peer.watch("a", 1)).toList();
+        List<Watcher> all = IntStream.range(0, 3).mapToObj(_ -> peer.watch("a", 1)).toList();
         for (int i = 0; i < 9; i++) {
             run();
             peer.read(Integer.MAX_VALUE);
@@ -162,7 +162,7 @@ class EventTurnsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 30})
     void compactionSparesWatchersThatWaitForTurns(int streamCount) {
-        List<Peer> agents = IntStream.range(0, streamCount).mapToObj(i -> new Peer()).toList();
+        List<Peer> agents = IntStream.range(0, streamCount).mapToObj(_ -> new Peer()).toList();
         List<Watcher> all = IntStream.range(0, 30)
                 .mapToObj(i -> agents.get(i % streamCount).watch("a")).toList();
         readAll();
@@ -220,7 +220,7 @@ class EventTurnsTest {
 
     @Test
     void progressRequestHoldsNoEventBehindAWatcherOfThePast() {
-        Turn ignored = new Peer().ticket.sending(3 << 20);
+        Turn _ = new Peer().ticket.sending(3 << 20);
         put(LARGE_BYTES, "a");
         Peer peer = new Peer();
         Watcher past = peer.watch("a", 1);
@@ -255,7 +255,7 @@ class EventTurnsTest {
 
     private Peer peerThatLags() {
         Peer peer = new Peer();
-        var ignored = peer.watch("a");
+        var _ = peer.watch("a");
         for (int i = 0; i < 3; i++) {
             put(LARGE_BYTES, "a");
             run();
@@ -284,7 +284,7 @@ class EventTurnsTest {
         Watcher modest = new Peer().watch("a");
         Peer greedy = new Peer();
         for (int i = 0; i < 100; i++) {
-            var ignored = greedy.watch("b".repeat(100_000));
+            var _ = greedy.watch("b".repeat(100_000));
             run();
         }
         put(1, "a");
@@ -300,7 +300,7 @@ class EventTurnsTest {
     void randomLoadLosesNoEventAndNoTurn(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 6; i++) {
-            var ignored = new Peer().watch("a");
+            var _ = new Peer().watch("a");
         }
         for (int i = 0; i < 1_000; i++) {
             act(random, peers.get(random.nextInt(peers.size())));
@@ -322,7 +322,7 @@ class EventTurnsTest {
             case 0, 1 -> put(random.nextInt(3_000), prefix + 1, prefix + 2);
             case 2 -> put(random.nextInt(LARGE_BYTES) >> random.nextInt(4), prefix);
             case 3, 4 -> {
-                var ignored = peer.watch(prefix, 1 + random.nextLong(store.revision() + 3));
+                var _ = peer.watch(prefix, 1 + random.nextLong(store.revision() + 3));
             }
             case 5 -> peer.cancel(random.nextInt(peer.watchers.size()));
             case 6 -> peer.requestProgress();
@@ -331,7 +331,7 @@ class EventTurnsTest {
             case 9, 10, 11, 12, 13 -> peer.read(random.nextInt(2 * LARGE_BYTES));
             default -> {
                 for (int tasks = random.nextInt(10); tasks > 0; tasks--) {
-                    var ignored = virtual.loops().runNext();
+                    var _ = virtual.loops().runNext();
                 }
             }
         }

@@ -54,7 +54,7 @@ class WatchStreamTest {
         AccessControl access = new AccessControl(auth, store,
                 new SimpleTokens(Duration.ofMinutes(1),
                         () -> 0, () -> 0, new SplittableRandom(1)),
-                (caughtUp, failed) -> caughtUp.run());
+                (caughtUp, _) -> caughtUp.run());
         requests = new WatchStream(member, WatchHub.attach(store, loop, WatchLimits.DEFAULT), loop,
                 client, access, streams, new EventMessages(), client.context())
                 .requests();

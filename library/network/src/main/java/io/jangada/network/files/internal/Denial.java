@@ -46,7 +46,7 @@ public final class Denial {
                     .formatted(DENIED, obstacle, owner, found.group().getName(),
                             PosixFilePermissions.toString(found.permissions()), user.name(),
                             remedy(obstacle, owner, user, ownDirectories));
-        } catch (IOException | UnsupportedOperationException ownerUnknown) {
+        } catch (IOException | UnsupportedOperationException _) {
             return DENIED;
         }
     }

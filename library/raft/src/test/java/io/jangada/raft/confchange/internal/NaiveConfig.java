@@ -133,7 +133,7 @@ final class NaiveConfig {
     }
 
     private void become(long id, boolean incoming, boolean learner, boolean learnerNext) {
-        Marks marks = members.computeIfAbsent(id, ignored -> new Marks());
+        Marks marks = members.computeIfAbsent(id, _ -> new Marks());
         marks.incoming = incoming;
         marks.learner = learner;
         marks.learnerNext = learnerNext;

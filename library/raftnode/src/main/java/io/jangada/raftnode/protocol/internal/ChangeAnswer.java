@@ -39,7 +39,7 @@ public record ChangeAnswer(long index, ChangeResult result) {
             case ChangeResult.Refused(ChangeRefusal reason, long leader, String explanation) ->
                 out.int8(REFUSED).sizedBytes(Bytes.utf8(reason.name())).int64(leader)
                         .sizedBytes(Bytes.utf8(explanation));
-            case ChangeResult.Unknown ignored -> {
+            case ChangeResult.Unknown _ -> {
             }
         }
         return out.size() <= PeerMessage.Question.BODY_BYTES_MAX ? out.toBytes() : Bytes.EMPTY;
@@ -56,7 +56,7 @@ public record ChangeAnswer(long index, ChangeResult result) {
                 case REFUSED -> refusal(in);
                 default -> UNKNOWN;
             };
-        } catch (IllegalArgumentException | MalformedFieldException unreadable) {
+        } catch (IllegalArgumentException | MalformedFieldException _) {
             return UNKNOWN;
         }
     }

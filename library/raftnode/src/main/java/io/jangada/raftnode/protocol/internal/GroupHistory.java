@@ -46,7 +46,7 @@ public record GroupHistory(Run run, String evidence, EntryId first, List<Long> f
             return Optional.of(new GroupHistory(Run.read(in), in.sizedBytes().toUtf8(),
                     in.entryId(), in.list(HOSTS_MAX, in::int64), in.flag(),
                     in.set(HOSTS_MAX, in::int64), in.set(HOSTS_MAX, in::int64)));
-        } catch (MalformedFieldException none) {
+        } catch (MalformedFieldException _) {
             return Optional.empty();
         }
     }

@@ -72,7 +72,7 @@ public final class MemberAddresses {
             return in.hasMore() == (magic == MAGIC_WITH_ATTACHMENT)
                     ? new Content(members, in.rest())
                     : Content.NONE;
-        } catch (IllegalArgumentException | MalformedFieldException malformed) {
+        } catch (IllegalArgumentException | MalformedFieldException _) {
             return Content.NONE;
         }
     }

@@ -47,7 +47,7 @@ public sealed interface PeerMessage {
                 new Kind<>(10, HostHeartbeat.class, HostHeartbeat::read),
                 new Kind<>(11, ReportPage.class, ReportPage::read),
                 new Kind<>(12, PageAnswer.class, PageAnswer::read),
-                new Kind<>(13, PagesWanted.class, in -> new PagesWanted()),
+                new Kind<>(13, PagesWanted.class, _ -> new PagesWanted()),
                 new Kind<>(16, LeaderOffer.class, LeaderOffer::read),
                 new Kind<>(17, LeaderAnswer.class, LeaderAnswer::read),
                 new Kind<>(20, ChecksumWanted.class,

@@ -21,21 +21,21 @@ public enum MessageType {
     /** The type of {@code message}. */
     public static MessageType of(Message message) {
         return switch (message) {
-            case Message.AppendRequest ignored -> APP;
-            case Message.AppendResponse ignored -> APP_RESP;
-            case Message.AppendReject ignored -> APP_RESP;
-            case Message.Heartbeat ignored -> HEARTBEAT;
-            case Message.HeartbeatResponse ignored -> HEARTBEAT_RESP;
-            case Message.Propose ignored -> PROP;
-            case Message.ReadIndexRequest ignored -> READ_INDEX;
-            case Message.ReadIndexResponse ignored -> READ_INDEX_RESP;
-            case Message.PreVoteRequest ignored -> PRE_VOTE;
-            case Message.PreVoteResponse ignored -> PRE_VOTE_RESP;
-            case Message.VoteRequest ignored -> VOTE;
-            case Message.VoteResponse ignored -> VOTE_RESP;
-            case Message.InstallSnapshot ignored -> SNAP;
-            case Message.TransferLeader ignored -> TRANSFER_LEADER;
-            case Message.TimeoutNow ignored -> TIMEOUT_NOW;
+            case Message.AppendRequest _ -> APP;
+            case Message.AppendResponse _ -> APP_RESP;
+            case Message.AppendReject _ -> APP_RESP;
+            case Message.Heartbeat _ -> HEARTBEAT;
+            case Message.HeartbeatResponse _ -> HEARTBEAT_RESP;
+            case Message.Propose _ -> PROP;
+            case Message.ReadIndexRequest _ -> READ_INDEX;
+            case Message.ReadIndexResponse _ -> READ_INDEX_RESP;
+            case Message.PreVoteRequest _ -> PRE_VOTE;
+            case Message.PreVoteResponse _ -> PRE_VOTE_RESP;
+            case Message.VoteRequest _ -> VOTE;
+            case Message.VoteResponse _ -> VOTE_RESP;
+            case Message.InstallSnapshot _ -> SNAP;
+            case Message.TransferLeader _ -> TRANSFER_LEADER;
+            case Message.TimeoutNow _ -> TIMEOUT_NOW;
         };
     }
 

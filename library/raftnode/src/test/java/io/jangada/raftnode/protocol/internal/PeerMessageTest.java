@@ -299,7 +299,7 @@ class PeerMessageTest {
     }
 
     private static <V> Map<Long, V> byGroup(int groups, V value) {
-        return numbers(groups).stream().collect(Collectors.toMap(group -> group, group -> value));
+        return numbers(groups).stream().collect(Collectors.toMap(group -> group, _ -> value));
     }
 
     private static List<Long> numbers(int count) {

@@ -89,7 +89,7 @@ final class AgingCluster {
     void work() {
         for (AgingGroup group : groups) {
             for (AgingHost host : hosts) {
-                Optional<CompletableFuture<?>> unusedEnd = host.node(group)
+                Optional<CompletableFuture<?>> _ = host.node(group)
                         .filter(node -> node.status().isLeader())
                         .map(node -> write(group, node, group.nextWrite()));
             }

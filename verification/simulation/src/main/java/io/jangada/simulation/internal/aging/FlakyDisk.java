@@ -36,7 +36,7 @@ final class FlakyDisk {
 
     void replace(MemoryDisk next) {
         memory = next;
-        memory.faults((call, path) -> readsFail && call == DiskCall.READ
+        memory.faults((call, _) -> readsFail && call == DiskCall.READ
                 ? Optional.of(READ_ERROR)
                 : Optional.empty());
     }

@@ -82,7 +82,7 @@ final class DataLosses {
      */
     void met(long member, long peer) {
         if (!losses.containsKey(peer)) {
-            acquaintances.computeIfAbsent(member, ignored -> new HashSet<>()).add(peer);
+            acquaintances.computeIfAbsent(member, _ -> new HashSet<>()).add(peer);
         }
     }
 

@@ -15,7 +15,7 @@ public final class Histories {
     /** Throws a {@link BrokenPromise} unless the checker accepts {@code known}. */
     public static void check(History known) {
         switch (RevisionChecker.check(known)) {
-            case Passed ignored -> {
+            case Passed _ -> {
             }
             case Violated violated ->
                 throw new BrokenPromise(violated.kind().toString(), violated.what());

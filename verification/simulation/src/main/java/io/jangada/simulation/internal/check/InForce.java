@@ -38,7 +38,7 @@ final class InForce {
 
     /** Records that {@code member} uses the configuration {@code conf}. */
     void look(long member, ConfState conf) {
-        History history = histories.computeIfAbsent(member, ignored -> new History(conf));
+        History history = histories.computeIfAbsent(member, _ -> new History(conf));
         if (!history.last.equals(conf)) {
             history.replaced.put(history.last, clock.nanos());
             history.last = conf;

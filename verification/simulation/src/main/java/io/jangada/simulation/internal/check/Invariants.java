@@ -66,9 +66,9 @@ public final class Invariants implements WatchedMachine.Listener {
     private final Laggards laggards;
     private long appliedMax;
     private @Nullable BrokenPromise broken;
-    private Consumer<BrokenPromise> reports = seen -> {};
+    private Consumer<BrokenPromise> reports = _ -> {};
     private String tracePrefix = "";
-    private BiConsumer<Command, ApplyResult> firsts = (command, result) -> {};
+    private BiConsumer<Command, ApplyResult> firsts = (_, _) -> {};
 
     public Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory,
             SteadyLeader steadyLeader, Laggards laggards) {

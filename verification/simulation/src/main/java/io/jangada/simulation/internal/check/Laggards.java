@@ -130,7 +130,7 @@ public final class Laggards {
     }
 
     private Way way(long member, long term) {
-        return ways.computeIfAbsent(new InTerm(member, term), ignored -> new Way());
+        return ways.computeIfAbsent(new InTerm(member, term), _ -> new Way());
     }
 
     /**

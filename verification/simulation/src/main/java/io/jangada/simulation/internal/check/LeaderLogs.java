@@ -51,7 +51,7 @@ final class LeaderLogs {
      * its earlier messages and the committed entries.
      */
     private void holds(long term, EntryId id) {
-        Long before = logs.computeIfAbsent(term, ignored -> new HashMap<>()).put(id.index(),
+        Long before = logs.computeIfAbsent(term, _ -> new HashMap<>()).put(id.index(),
                 id.term());
         if (before != null && before != id.term()) {
             throw new BrokenPromise("leaders only append", "the leader of term " + term + " had "

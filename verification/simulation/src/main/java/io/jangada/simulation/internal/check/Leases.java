@@ -105,7 +105,7 @@ final class Leases {
                 }
             }
             case Message.HeartbeatResponse one -> echoes
-                    .computeIfAbsent(new InTerm(one.to(), one.term()), ignored -> new HashMap<>())
+                    .computeIfAbsent(new InTerm(one.to(), one.term()), _ -> new HashMap<>())
                     .merge(one.from(), one.readPosition(), Math::max);
             case Message.ReadIndexRequest one -> reads.putIfAbsent(one.context(), clock.nanos());
             default -> {
@@ -136,7 +136,7 @@ final class Leases {
             }
             case Message.Heartbeat one -> beats
                     .computeIfAbsent(new InTerm(one.from(), one.term()),
-                            ignored -> new TreeMap<>())
+                            _ -> new TreeMap<>())
                     .putIfAbsent(one.readPosition(), clock.nanos());
             case Message.TimeoutNow one -> handedOver.putIfAbsent(
                     new InTerm(one.from(), one.term()), clock.nanos());
@@ -195,7 +195,7 @@ final class Leases {
             leadsNoMore(leader.member());
             now = new Reign(leader, conf);
             leading.put(leader.member(), now);
-            reigns.computeIfAbsent(leader.member(), ignored -> new ArrayList<>()).add(now);
+            reigns.computeIfAbsent(leader.member(), _ -> new ArrayList<>()).add(now);
         }
         now.lastNanos = clock.nanos();
     }

@@ -37,7 +37,7 @@ final class OldPromises {
      */
     void acknowledged(long member, long term, long index) {
         ArrayDeque<Promise> known = promises.computeIfAbsent(member,
-                ignored -> new ArrayDeque<>());
+                _ -> new ArrayDeque<>());
         if (known.isEmpty() || clock.nanos() - known.getLast().nanos() > APART_NANOS) {
             known.add(new Promise(new EntryId(term, index), clock.nanos()));
             if (known.size() > BATCHES) {

@@ -27,10 +27,10 @@ final class Quorums {
     void arrived(Message message) {
         switch (message) {
             case Message.VoteResponse one when one.granted() -> votes
-                    .computeIfAbsent(new InTerm(one.to(), one.term()), ignored -> new HashSet<>())
+                    .computeIfAbsent(new InTerm(one.to(), one.term()), _ -> new HashSet<>())
                     .add(one.from());
             case Message.AppendResponse one -> acknowledged
-                    .computeIfAbsent(new InTerm(one.to(), one.term()), ignored -> new HashMap<>())
+                    .computeIfAbsent(new InTerm(one.to(), one.term()), _ -> new HashMap<>())
                     .merge(one.from(), one.index(), Math::max);
             default -> {
             }

@@ -39,7 +39,7 @@ public final class RepeatedRejects {
     public void sent(Message.AppendRequest append) {
         rows.computeIfPresent(
                 new Append(append.from(), append.to(), append.term(), append.previous().index()),
-                (refused, row) -> new Row(row.hint, row.sinceNanos, row.count, true));
+                (_, row) -> new Row(row.hint, row.sinceNanos, row.count, true));
     }
 
     /**

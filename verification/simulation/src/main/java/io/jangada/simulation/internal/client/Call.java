@@ -19,8 +19,8 @@ public final class Call<Q extends Message, R> {
     private final MethodDescriptor<Q, R> method;
     private final CallChecks checks;
     private final int stream;
-    private Consumer<R> onMessage = message -> {};
-    private Consumer<Status> onEnd = status -> {};
+    private Consumer<R> onMessage = _ -> {};
+    private Consumer<Status> onEnd = _ -> {};
     private ByteString unread = ByteString.EMPTY;
     private int unconsumedBytes;
     private @Nullable Status trailers;

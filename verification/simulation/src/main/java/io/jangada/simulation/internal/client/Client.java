@@ -102,7 +102,7 @@ public final class Client {
     /** Begins a streaming call. A unary call comes first, so that the stream has a valid token. */
     public <Q extends Message, R> void open(MethodDescriptor<Q, R> method,
             Consumer<Call<Q, R>> opened) {
-        insist(KVGrpc.getRangeMethod(), PROBE, ignored -> openAtOnce(method, opened));
+        insist(KVGrpc.getRangeMethod(), PROBE, _ -> openAtOnce(method, opened));
     }
 
     /** Begins a streaming call with the token that the client has, if any. */
@@ -115,7 +115,7 @@ public final class Client {
     /** Like {@link #open}, with a deadline that only the server enforces. */
     public <Q extends Message, R> void openFor(Duration timeout, MethodDescriptor<Q, R> method,
             Consumer<Call<Q, R>> opened) {
-        insist(KVGrpc.getRangeMethod(), PROBE, ignored -> connect(
+        insist(KVGrpc.getRangeMethod(), PROBE, _ -> connect(
                 connection -> opened.accept(timed(connection, method, timeout))));
     }
 

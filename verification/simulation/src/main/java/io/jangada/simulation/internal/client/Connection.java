@@ -41,7 +41,7 @@ public final class Connection extends Http2FrameAdapter {
         codec = new Http2ConnectionHandlerBuilder().server(false).frameListener(this)
                 .initialSettings(new Http2Settings().initialWindowSize(streamWindowBytes)).build();
         context = channel.pipeline().addLast(codec).context(codec);
-        channel.closeFuture().addListener(closed -> endAfter(0,
+        channel.closeFuture().addListener(_ -> endAfter(0,
                 Status.UNAVAILABLE.withDescription("the connection has closed")));
         context.flush();
     }
@@ -70,14 +70,14 @@ public final class Connection extends Http2FrameAdapter {
     int begin(Call<?, ?> call, Http2Headers headers) {
         int stream = codec.connection().local().incrementAndGetNextStreamId();
         calls.put(stream, call);
-        var ignored = codec.encoder().writeHeaders(context, stream, headers, 0, false,
+        var _ = codec.encoder().writeHeaders(context, stream, headers, 0, false,
                 context.newPromise());
         return stream;
     }
 
     void send(int stream, ByteBuf data, boolean isLast) {
         if (calls.containsKey(stream)) {
-            var ignored = codec.encoder().writeData(context, stream, data, 0, isLast,
+            var _ = codec.encoder().writeData(context, stream, data, 0, isLast,
                     context.newPromise());
             context.channel().flush();
         }
@@ -97,7 +97,7 @@ public final class Connection extends Http2FrameAdapter {
 
     void reset(int stream) {
         if (calls.remove(stream) != null) {
-            var ignored = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
+            var _ = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
                     context.newPromise());
             context.flush();
         }
@@ -105,7 +105,7 @@ public final class Connection extends Http2FrameAdapter {
 
     /** Closes the connection, and so ends its calls. */
     public void close() {
-        var ignored = context.close();
+        var _ = context.close();
     }
 
     @Override

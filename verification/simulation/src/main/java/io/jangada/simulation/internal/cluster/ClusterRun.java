@@ -171,7 +171,7 @@ public final class ClusterRun {
 
     private void markWatches(History told) {
         watchers.stream().filter(Watcher::hasPaused)
-                .forEach(slow -> world.marks().see(RarePoints.Point.WATCH_DECLINED));
+                .forEach(_ -> world.marks().see(RarePoints.Point.WATCH_DECLINED));
         told.watches().forEach(watch -> watch.responses().forEach(response -> {
             if (response instanceof WatchResponse.Compacted) {
                 world.marks().see(RarePoints.Point.WATCH_COMPACTED);

@@ -91,7 +91,7 @@ final class Crowd {
     Connection connection(ServerProcess to) {
         connections.values().removeIf(Connection::isOver);
         return connections.computeIfAbsent(to,
-                ignored -> new Connection(network, network.dial(first, to), WINDOW_BYTES));
+                _ -> new Connection(network, network.dial(first, to), WINDOW_BYTES));
     }
 
     private long now() {

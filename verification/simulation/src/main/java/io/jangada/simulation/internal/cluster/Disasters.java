@@ -189,7 +189,7 @@ public final class Disasters {
         Seat seat = world.sit(id, GroupStart.NEW, List.of(new Member(id, List.of())));
         survivor.force(seat, world, chance);
         try (ReadView view = whole.view()) {
-            Members.find(view, id).ifPresent(listed -> world.memory().choose(id));
+            Members.find(view, id).ifPresent(_ -> world.memory().choose(id));
             world.memory().raised(0, Applier.version(view));
             if (Applier.version(view) == MemberFiles.NEXT_VERSION) {
                 seat.upgrade();

@@ -89,7 +89,7 @@ public final class Expiries {
             removalIndexMax.merge(id, commitIndex, Math::min);
             checkRemovals(appliedIndex);
         }
-        leases.computeIfPresent(id, (ignored, lease) -> new Lease(ttlSeconds,
+        leases.computeIfPresent(id, (_, lease) -> new Lease(ttlSeconds,
                 Math.max(lease.sinceNanos, askedNanos), lease.grantIndex));
     }
 

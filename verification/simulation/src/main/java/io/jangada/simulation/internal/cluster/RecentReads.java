@@ -42,7 +42,7 @@ final class RecentReads {
     private void ask(ServerProcess process, Duration lag) {
         long sinceNanos = world.loops().clock().nanos() - process.loops().worldNanos(lag)
                 - SLACK_NANOS;
-        CompletableFuture<?> unusedEnd = process.node().read(Consistency.within(lag))
+        CompletableFuture<?> _ = process.node().read(Consistency.within(lag))
                 .thenAccept(result -> {
                     if (result instanceof ReadResult.Ready(long index)) {
                         world.invariants().servedRecent(process.id(), index, sinceNanos);

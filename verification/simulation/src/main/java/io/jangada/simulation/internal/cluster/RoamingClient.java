@@ -86,7 +86,7 @@ final class RoamingClient {
             boolean lists = Seeds.hasListsInTxns(world.scenario().seed())
                     && crowd.chance().once(40);
             ask(world.processes(), lists ? requests.putAndList() : requests.next(),
-                    ignored -> begin());
+                    _ -> begin());
         }
     }
 
@@ -103,7 +103,7 @@ final class RoamingClient {
                 expiries.keptAlive(lease, response.getTTL(), askedNanos, world.commitMax());
             }
             stream.cancel();
-        }, status -> {});
+        }, _ -> {});
         stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     }
 
@@ -215,7 +215,7 @@ final class RoamingClient {
 
         private void mark(Response response) {
             switch (response) {
-                case Response.Unknown ignored -> world.unknowns().ended(request);
+                case Response.Unknown _ -> world.unknowns().ended(request);
                 case Response.Refused refused -> world.marks().refused(refused.reason());
                 case Response.Txn txn -> world.marks().see(txn.succeeded()
                         ? RarePoints.Point.TXN_SUCCEEDED

@@ -98,7 +98,7 @@ public record Survivor(long id, List<Member> founders, MemoryDisk disk, MemoryBa
 
     private void force(MemoryDisk forced, MemoryBackend state, WalConfig wal) throws IOException {
         StoppedHost host = MemberFiles.stopped(id, forced);
-        long unused = host.makeSoleVoter(wal, MemberFiles.GROUP,
+        long _ = host.makeSoleVoter(wal, MemberFiles.GROUP,
                 MemberFiles.applier(MvccStore.open(state), founders), () -> {});
     }
 }

@@ -177,7 +177,7 @@ public final class DiskDamage {
             ByteBuffer content = ByteBuffer.allocate((int) file.bytes());
             try {
                 file.read(content, 0);
-            } catch (IOException unreadable) {
+            } catch (IOException _) {
                 return file.bytes(); // An earlier fault has made a sector unreadable.
             }
             int end = content.capacity();

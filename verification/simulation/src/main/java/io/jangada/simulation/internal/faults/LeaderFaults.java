@@ -204,7 +204,7 @@ final class LeaderFaults {
                 .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(NO_LEASE)).build()
                 .toByteArray());
         for (int i = chance.between(0, ADDED_ENTRIES_MAX); i > 0; i--) {
-            var unused = leader.node().propose(nothing);
+            var _ = leader.node().propose(nothing);
         }
         changeMembersAtOnce(leader);
     }
@@ -228,7 +228,7 @@ final class LeaderFaults {
     private void changeMembersAtOnce(ServerProcess leader) {
         if (!over && faults.contains(Fault.CHURN) && faults.contains(Fault.MEMBERSHIP)
                 && chance.once(2)) {
-            var unused = leader.node().changeMembership(new ConfChange.V2(
+            var _ = leader.node().changeMembership(new ConfChange.V2(
                     ConfChangeTransition.AUTO,
                     List.of(new ConfChangeSingle(ConfChangeType.UPDATE_NODE, leader.id())),
                     Bytes.EMPTY));
@@ -291,11 +291,11 @@ final class LeaderFaults {
         world.leader().ifPresent(leader -> {
             Seat to = chance.oneOf(world.present());
             world.trace().tell("member " + leader.id() + " is to hand over to " + to.id());
-            var unused = leader.node().transferLeadership(to.id())
+            var _ = leader.node().transferLeadership(to.id())
                     .thenAccept(result -> world.marks().see(switch (result) {
-                        case TransferResult.Transferred ignored -> RarePoints.Point.HANDED_OVER;
-                        case TransferResult.Refused ignored -> RarePoints.Point.HAND_OVER_REFUSED;
-                        case TransferResult.TimedOut ignored -> RarePoints.Point.HAND_OVER_TOO_LATE;
+                        case TransferResult.Transferred _ -> RarePoints.Point.HANDED_OVER;
+                        case TransferResult.Refused _ -> RarePoints.Point.HAND_OVER_REFUSED;
+                        case TransferResult.TimedOut _ -> RarePoints.Point.HAND_OVER_TOO_LATE;
                     }));
             if (chance.once(3)) {
                 world.later(chance.span(Duration.ZERO, ROUND_TRIP), () -> deafen(leader.id()));

@@ -52,7 +52,7 @@ final class MemberChanges {
 
     /** Adds a learner, if there is a leader. */
     void addLearner() {
-        world.leader().ifPresent(leader -> add(leader, true, member -> {}));
+        world.leader().ifPresent(leader -> add(leader, true, _ -> {}));
     }
 
     /** Adds voters one by one until the cluster has as many as the scenario says. A forced cluster begins with a single voter. */
@@ -60,7 +60,7 @@ final class MemberChanges {
         if (world.seats().size() < world.scenario().count(Size.VOTERS)) {
             world.later(chance.span(World.SHORT, Duration.ofSeconds(2)), () -> {
                 if (!over) {
-                    world.leader().filter(ignored -> !isOpen()).ifPresent(this::addVoter);
+                    world.leader().filter(_ -> !isOpen()).ifPresent(this::addVoter);
                     grow();
                 }
             });
@@ -88,7 +88,7 @@ final class MemberChanges {
         CompletableFuture<ChangeResult> end = leader.node().membership().addLearner(member,
                 Bytes.wrap(listed.build().toByteArray()));
         told(RarePoints.Change.ADD_LEARNER, "add learner " + member.id(), end);
-        var unused = end.thenAccept(result -> {
+        var _ = end.thenAccept(result -> {
             if (result instanceof ChangeResult.Done) {
                 then.accept(member);
             }
@@ -184,13 +184,13 @@ final class MemberChanges {
     private void told(RarePoints.Change change, String what, CompletableFuture<ChangeResult> end) {
         world.trace().tell(what);
         open++;
-        var unused = end.thenAccept(result -> {
+        var _ = end.thenAccept(result -> {
             world.trace().tell(what + ": " + result);
             switch (result) {
-                case ChangeResult.Done ignored -> world.marks().done(change);
+                case ChangeResult.Done _ -> world.marks().done(change);
                 case ChangeResult.Refused refused ->
                     world.marks().refused(change, refused.reason());
-                case ChangeResult.Unknown ignored -> {
+                case ChangeResult.Unknown _ -> {
                 }
             }
             if (result instanceof ChangeResult.Unknown) {

@@ -129,11 +129,11 @@ public final class Nemesis {
             case CHURN -> leaderFaults.begin();
             case UPGRADE -> upgrades.begin();
             case LOST_WRITE ->
-                loseUnseen(fault, seat -> damage.loseWrites(seat.disk()), seat -> true);
+                loseUnseen(fault, seat -> damage.loseWrites(seat.disk()), _ -> true);
             case MISDIRECTED_WRITE ->
-                loseUnseen(fault, seat -> damage.misdirectWrites(seat.disk()), seat -> true);
+                loseUnseen(fault, seat -> damage.misdirectWrites(seat.disk()), _ -> true);
             case LOST_FILE -> loseUnseen(fault,
-                    seat -> damage.loseFile(seat.disk(), seat.olderDisk()), seat -> true);
+                    seat -> damage.loseFile(seat.disk(), seat.olderDisk()), _ -> true);
             case READ_ERROR -> failReads(fault);
             case DELAY -> someone(fault, this::crawl);
             case LOSS, REPLAY, DRIFT -> {
@@ -159,7 +159,7 @@ public final class Nemesis {
         if (!running.isEmpty()) {
             Seat anyone = chance.oneOf(running);
             boolean wantsLeader = chance.once(3);
-            Seat seat = world.leader().filter(ignored -> wantsLeader)
+            Seat seat = world.leader().filter(_ -> wantsLeader)
                     .map(leader -> world.seats().get(leader.id())).orElse(anyone);
             world.marks().see(fault, target(seat));
             blow.strike(seat);
@@ -332,7 +332,7 @@ public final class Nemesis {
 
     /** Removes forced data from a disk, if an intact copy of everything remains. */
     private void lose(Fault fault, Blow blow) {
-        lose(fault, blow, seat -> true);
+        lose(fault, blow, _ -> true);
     }
 
     /** As {@link #lose(Fault, Blow)}, for a member that {@code whom} accepts. */

@@ -132,7 +132,7 @@ public final class AddressedNetwork implements Network {
         }
         return CompletableFuture.supplyAsync(
                 () -> Optional.of(realAddress.apply(peer.id())).filter(peer.addresses()::contains)
-                        .filter(ignored -> peer.id() == member || network.isConnected(peer.id())),
+                        .filter(_ -> peer.id() == member || network.isConnected(peer.id())),
                 executor);
     }
 

@@ -48,7 +48,7 @@ public record DurableLog(HardState hardState, EntryId begin, List<EntryId> entri
                 }
             }
             return Optional.of(EMPTY);
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -80,7 +80,7 @@ public final class MemberFiles {
     /** The identity of member {@code id}. The simulated network needs no URLs. */
     public static DataDirectory.Identity identity(long id, List<Member> founders) {
         return new DataDirectory.Identity(CLUSTER, id,
-                founders.stream().collect(Collectors.toMap(Member::id, one -> List.of())),
+                founders.stream().collect(Collectors.toMap(Member::id, _ -> List.of())),
                 Map.of());
     }
 }

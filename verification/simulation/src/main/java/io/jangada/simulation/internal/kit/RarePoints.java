@@ -106,12 +106,12 @@ public final class RarePoints {
     }
 
     public void see(Point point) {
-        points.computeIfAbsent(point, ignored -> new Count()).value++;
+        points.computeIfAbsent(point, _ -> new Count()).value++;
     }
 
     public void see(Kind kind, Fate fate) {
-        fates.computeIfAbsent(kind, ignored -> new EnumMap<>(Fate.class))
-                .computeIfAbsent(fate, ignored -> new Count()).value++;
+        fates.computeIfAbsent(kind, _ -> new EnumMap<>(Fate.class))
+                .computeIfAbsent(fate, _ -> new Count()).value++;
     }
 
     public void see(Fault fault, Target target) {

@@ -53,7 +53,7 @@ public final class Testbed {
                     ? known
                     : new IllegalStateException(thrown);
         });
-        hub = new LoopbackHub((parcel, deliver, lose) -> wires.schedule(deliver, LATENCY_NANOS));
+        hub = new LoopbackHub((_, deliver, _) -> wires.schedule(deliver, LATENCY_NANOS));
     }
 
     public static Member member(long id) {
@@ -107,7 +107,7 @@ public final class Testbed {
 
     /** Gives the result of {@code call} to {@code check}, once there is one. An exception of either ends the run. */
     public <T> void check(CompletableFuture<T> call, Consumer<T> check) {
-        CompletableFuture<?> unusedEnd = call.thenAccept(check).exceptionally(thrown -> {
+        CompletableFuture<?> _ = call.thenAccept(check).exceptionally(thrown -> {
             broke(thrown.getCause() instanceof BrokenPromise seen
                     ? seen
                     : new IllegalStateException(thrown));

@@ -18,21 +18,21 @@ final class MessageMarks {
             return RarePoints.Kind.NOTE;
         }
         return switch (message.get()) {
-            case Message.AppendRequest ignored -> RarePoints.Kind.APPEND;
-            case Message.AppendResponse ignored -> RarePoints.Kind.APPEND_ANSWER;
-            case Message.AppendReject ignored -> RarePoints.Kind.REJECT;
-            case Message.Heartbeat ignored -> RarePoints.Kind.HEARTBEAT;
-            case Message.HeartbeatResponse ignored -> RarePoints.Kind.HEARTBEAT_ANSWER;
-            case Message.VoteRequest ignored -> RarePoints.Kind.VOTE;
-            case Message.VoteResponse ignored -> RarePoints.Kind.VOTE;
-            case Message.PreVoteRequest ignored -> RarePoints.Kind.PRE_VOTE;
-            case Message.PreVoteResponse ignored -> RarePoints.Kind.PRE_VOTE;
-            case Message.InstallSnapshot ignored -> RarePoints.Kind.SNAPSHOT;
-            case Message.TransferLeader ignored -> RarePoints.Kind.HAND_OVER;
-            case Message.TimeoutNow ignored -> RarePoints.Kind.HAND_OVER;
-            case Message.Propose ignored -> RarePoints.Kind.PROPOSAL;
-            case Message.ReadIndexRequest ignored -> RarePoints.Kind.READ;
-            case Message.ReadIndexResponse ignored -> RarePoints.Kind.READ;
+            case Message.AppendRequest _ -> RarePoints.Kind.APPEND;
+            case Message.AppendResponse _ -> RarePoints.Kind.APPEND_ANSWER;
+            case Message.AppendReject _ -> RarePoints.Kind.REJECT;
+            case Message.Heartbeat _ -> RarePoints.Kind.HEARTBEAT;
+            case Message.HeartbeatResponse _ -> RarePoints.Kind.HEARTBEAT_ANSWER;
+            case Message.VoteRequest _ -> RarePoints.Kind.VOTE;
+            case Message.VoteResponse _ -> RarePoints.Kind.VOTE;
+            case Message.PreVoteRequest _ -> RarePoints.Kind.PRE_VOTE;
+            case Message.PreVoteResponse _ -> RarePoints.Kind.PRE_VOTE;
+            case Message.InstallSnapshot _ -> RarePoints.Kind.SNAPSHOT;
+            case Message.TransferLeader _ -> RarePoints.Kind.HAND_OVER;
+            case Message.TimeoutNow _ -> RarePoints.Kind.HAND_OVER;
+            case Message.Propose _ -> RarePoints.Kind.PROPOSAL;
+            case Message.ReadIndexRequest _ -> RarePoints.Kind.READ;
+            case Message.ReadIndexResponse _ -> RarePoints.Kind.READ;
         };
     }
 

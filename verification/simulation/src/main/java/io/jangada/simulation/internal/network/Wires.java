@@ -317,7 +317,7 @@ public final class Wires implements Courier {
             trace.marks().see(kind, RarePoints.Fate.LATE);
         }
         Connection connection = connections.computeIfAbsent(link,
-                ignored -> new Connection(limits.map(Bandwidth::new).orElse(null)));
+                _ -> new Connection(limits.map(Bandwidth::new).orElse(null)));
         Bandwidth bandwidth = healed ? null : connection.bandwidth;
         long waitNanos = 0;
         if (bandwidth != null && Bandwidth.limits(kind)) {

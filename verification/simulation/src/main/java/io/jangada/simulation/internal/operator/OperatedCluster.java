@@ -40,7 +40,7 @@ public final class OperatedCluster {
     public final VirtualEventLoops time;
     /** False stands for the server's network, or an application's own. Nothing then protects against a wrong address. */
     final boolean locates;
-    final LoopbackHub hub = new LoopbackHub((parcel, deliver, lose) -> carry(parcel, deliver));
+    final LoopbackHub hub = new LoopbackHub((parcel, deliver, _) -> carry(parcel, deliver));
     private final Trace trace;
     private final Chance chance;
     private final EventLoop wires;

@@ -210,7 +210,7 @@ public final class OperatedHost {
         node.addObserver(new RaftObserver() {
             @Override
             public void membershipChanged(ConfState confState, Optional<ConfChange> change) {
-                change.ifPresent(ignored -> group.applied(node.status().applied(), confState));
+                change.ifPresent(_ -> group.applied(node.status().applied(), confState));
             }
 
             @Override

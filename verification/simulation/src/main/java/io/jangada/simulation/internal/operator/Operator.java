@@ -85,7 +85,7 @@ public final class Operator {
                 cluster.reconcile();
                 if (chance.once(2)) { // Otherwise the next step comes before anybody has noticed this one.
                     cluster.time.runFor(chance.span(Duration.ZERO, PAUSE_MAX));
-                    cluster.groups().stream().filter(ignored -> chance.once(2))
+                    cluster.groups().stream().filter(_ -> chance.once(2))
                             .forEach(group -> checks.serves(group, SMALL));
                 }
             }
@@ -294,7 +294,7 @@ public final class Operator {
         for (int i = 0; i < BURST_WRITES; i++) {
             OperatedGroup group = chance.once(2) ? directory : anyGroup();
             if (!checks.serves(group, LARGE)) {
-                Optional<CompletableFuture<?>> unusedEnd = cluster.leader(group)
+                Optional<CompletableFuture<?>> _ = cluster.leader(group)
                         .map(leader -> leader.propose(LARGE));
             }
         }

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 public final class VirtualPlatform implements Platform {
     /** Reports each failure of a member as it is. */
     public static final StopExceptions STOPS = new StopExceptions(
-            reason -> new IOException(reason.message()), failure -> Optional.empty());
+            reason -> new IOException(reason.message()), _ -> Optional.empty());
     private static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");
 
     private final ServerConfig config;

@@ -88,7 +88,7 @@ final class VirtualWorkers implements Workers {
     @Override
     public CompletableFuture<Boolean> await(CompletableFuture<?> event, Duration max) {
         CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        var unusedEnd = event.thenRunAsync(() -> inTime.complete(true), stopper);
+        var _ = event.thenRunAsync(() -> inTime.complete(true), stopper);
         stopper.schedule(() -> inTime.complete(false), max.toNanos());
         return inTime;
     }

@@ -108,8 +108,8 @@ final class ProgramCalls {
     }
 
     private <T> void then(CompletableFuture<? extends T> future, Consumer<T> check) {
-        CompletableFuture<?> unusedEnd = future.thenAccept(check)
-                .whenComplete((ignored, failure) -> {
+        CompletableFuture<?> _ = future.thenAccept(check)
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         run.bed.broke(new IllegalStateException(failure.getMessage(), failure));
                     }

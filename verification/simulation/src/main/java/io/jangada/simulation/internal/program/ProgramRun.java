@@ -101,7 +101,7 @@ public final class ProgramRun {
 
     private void restart(List<ProgramHost> some) throws IOException {
         some.forEach(ProgramHost::crash);
-        some.stream().filter(ignored -> chance.once(2)).forEach(ProgramHost::upgrade);
+        some.stream().filter(_ -> chance.once(2)).forEach(ProgramHost::upgrade);
         for (ProgramHost host : some) {
             host.open();
         }

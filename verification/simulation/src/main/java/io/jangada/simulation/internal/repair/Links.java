@@ -40,7 +40,7 @@ final class Links {
 
     private void carry(Courier.Parcel parcel, Runnable deliver, Runnable lose) {
         Link link = new Link(parcel.from(), parcel.to());
-        Connection connection = connections.computeIfAbsent(link, ignored -> new Connection());
+        Connection connection = connections.computeIfAbsent(link, _ -> new Connection());
         connection.inFlight.add(() -> (connections.get(link) == connection ? deliver : lose).run());
         bed.wires.schedule(() -> connection.inFlight.remove().run(),
                 Testbed.LATENCY_NANOS + distanceNanos(link.from()) + distanceNanos(link.to()));

@@ -100,7 +100,7 @@ final class Reinstalls {
     /** Notes a new group. A reinstalled founder cannot rule out that all founders have started on empty directories (recovery.md). */
     void founded(RepairGroup group) {
         group.voters.stream().filter(met::containsKey)
-                .forEach(id -> founded.computeIfAbsent(id, ignored -> new TreeSet<>())
+                .forEach(id -> founded.computeIfAbsent(id, _ -> new TreeSet<>())
                         .add(group.number));
         allowFoundedStrays();
     }

@@ -80,7 +80,7 @@ final class RepairGroup {
             throw new BrokenPromise(ONE_HISTORY, "%s of %s counts %s commands, and not %s or more"
                     .formatted(call, this, sum.count(), countMin));
         }
-        if (hashByCount.computeIfAbsent(sum.count(), ignored -> sum.hash()) != sum.hash()) {
+        if (hashByCount.computeIfAbsent(sum.count(), _ -> sum.hash()) != sum.hash()) {
             throw new BrokenPromise(ONE_HISTORY, "%s of %s shows a second history of %s commands"
                     .formatted(call, this, sum.count()));
         }

@@ -103,7 +103,7 @@ public final class SparseRun {
     private void move() throws IOException {
         RepairGroup group = anyGroup();
         Optional<RepairHost> to = destinations(group).filter(reinstalls::has).findFirst()
-                .filter(ignored -> !chance.once(4)).or(() -> destinations(group).findFirst());
+                .filter(_ -> !chance.once(4)).or(() -> destinations(group).findFirst());
         if (to.isPresent()) {
             move(group, chance.oneOf(cluster.hosts(group)), to.get());
         }

@@ -72,7 +72,7 @@ final class ServerMachine {
         var netty = new NettyLoop(loops.loop("clients", this::failed), loops.clock());
         process = new Running(loops, network, member,
                 new ListeningSocket(netty, socket -> member.clientPorts().accept(socket)));
-        bed.check(member.stopped(), ignored -> bed.tell(this + " has stopped"));
+        bed.check(member.stopped(), _ -> bed.tell(this + " has stopped"));
         try {
             member.start(Sampler.NONE);
         } catch (StartException refused) {

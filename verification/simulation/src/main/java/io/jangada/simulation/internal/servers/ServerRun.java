@@ -157,7 +157,7 @@ public final class ServerRun implements Stage {
 
     /** Returns the virtual time that the run took. */
     public Duration run() {
-        play(ignored -> runRounds());
+        play(_ -> runRounds());
         return Duration.ofNanos(nanos());
     }
 
@@ -233,7 +233,7 @@ public final class ServerRun implements Stage {
             troubles.add(this::crash);
         }
         if (scenario.faults().contains(Fault.PARTITION)) {
-            troubles.add(ignored -> dropMessages());
+            troubles.add(_ -> dropMessages());
             troubles.add(this::isolate);
         }
         if (scenario.faults().contains(Fault.PAUSE)) {
@@ -326,7 +326,7 @@ public final class ServerRun implements Stage {
                     WINDOW_BYTES);
             var call = connection.open(HealthGrpc.getCheckMethod(),
                     new DefaultHttp2Headers().add("hasleader", "true"), List.of());
-            call.listen(ignored -> {}, status -> {
+            call.listen(_ -> {}, status -> {
                 connection.close();
                 end.complete(status);
             });

@@ -145,7 +145,7 @@ public final class ShardCalls {
         count++;
         open.add(call);
         call.member().process().application().execute(() -> {
-            CompletableFuture<?> unusedEnd = ask.get().thenAccept(result -> {
+            CompletableFuture<?> _ = ask.get().thenAccept(result -> {
                 call.shard().invariants().keep(() -> check.accept(result));
                 open.remove(call);
             });

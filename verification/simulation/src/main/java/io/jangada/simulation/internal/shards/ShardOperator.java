@@ -84,7 +84,7 @@ public final class ShardOperator {
         Shard.Running asked = chance.oneOf(shard.running());
         long to = chance.oneOf(shard.placement().hosts());
         asked.process().application().execute(() -> {
-            CompletableFuture<?> unusedEnd = asked.node().transferLeadership(to);
+            CompletableFuture<?> _ = asked.node().transferLeadership(to);
         });
     }
 
@@ -104,7 +104,7 @@ public final class ShardOperator {
     private void continueMove(Shard shard, long from, long to) {
         CompletableFuture<ChangeResult> answer = new CompletableFuture<>();
         shard.leader().ifPresent(leader -> leader.process().application().execute(() -> {
-            CompletableFuture<?> unusedEnd = leader.node().membership()
+            CompletableFuture<?> _ = leader.node().membership()
                     .move(from, new Member(to, List.of()), CATCH_UP).thenAccept(answer::complete);
         }));
         world.later(CATCH_UP, () -> {
@@ -152,7 +152,7 @@ public final class ShardOperator {
 
     private static void promote(Shard shard, long member) {
         shard.leader().ifPresent(leader -> leader.process().application().execute(() -> {
-            CompletableFuture<?> unusedEnd = leader.node().membership().promote(member);
+            CompletableFuture<?> _ = leader.node().membership().promote(member);
         }));
     }
 

@@ -133,13 +133,13 @@ public final class SleepChecks {
         List<ServerProcess> processes = world.processes();
         if (outage.cutsLinks()) {
             awaitEach(hit, reign -> !reign.lasts(), STEP_DOWN)
-                    .filter(ignored -> stillRun(processes)).ifPresent(late -> {
+                    .filter(_ -> stillRun(processes)).ifPresent(late -> {
                         throw late.broken("a cut-off leader steps down",
                                 "keeps member " + host + " after " + outage);
                     });
         }
         awaitEach(hit, Reign::hasSuccessor, ELECTION)
-                .filter(ignored -> stillRun(processes)).ifPresent(late -> {
+                .filter(_ -> stillRun(processes)).ifPresent(late -> {
                     throw late.broken("a sleeping group replaces its leader",
                             "has no new leader after " + outage + " of member " + host);
                 });

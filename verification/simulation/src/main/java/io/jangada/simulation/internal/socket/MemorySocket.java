@@ -70,7 +70,7 @@ public final class MemorySocket extends AbstractChannel {
     private void link(MemorySocket other, Duration latency) {
         peer = other;
         latencyNanos = latency.toNanos();
-        var ignored = loop.register(this);
+        var _ = loop.register(this);
     }
 
     /** Closes the connection as the kernel does when this end's process has exited. */

@@ -135,7 +135,7 @@ record Administration(Script root) {
                             .then(next.expecting(EtcdError.LEARNER_NOT_READY).ask(
                                     ClusterGrpc.getMemberPromoteMethod(),
                                     MemberPromoteRequest.newBuilder().setID(id).build(),
-                                    promoted -> false))
+                                    _ -> false))
                             .then(next.call(ClusterGrpc.getMemberRemoveMethod(),
                                     MemberRemoveRequest.newBuilder().setID(id).build()))
                             .start(done);

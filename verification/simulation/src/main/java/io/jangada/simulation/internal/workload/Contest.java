@@ -130,7 +130,7 @@ final class Contest {
     Job observe(Script script) {
         return done -> script.client().openFor(HOLD_MAX.multipliedBy(2),
                 ElectionGrpc.getObserveMethod(),
-                call -> follow(script, call, leader -> false, done));
+                call -> follow(script, call, _ -> false, done));
     }
 
     /* Leaders come in the order of their keys' creation. */

@@ -38,7 +38,7 @@ final class Flood {
 
     private void leak(Runnable done) {
         script.client().openAtOnce(HealthGrpc.getWatchMethod(), call -> {
-            call.listen(ignored -> {}, status -> {
+            call.listen(_ -> {}, status -> {
                 shedCount += status.equals(Status.CANCELLED) ? 0 : 1;
                 done.run();
             });

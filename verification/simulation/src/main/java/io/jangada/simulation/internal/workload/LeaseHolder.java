@@ -45,7 +45,7 @@ final class LeaseHolder {
 
     private void keepAlive(Runnable done) {
         script.client().open(LeaseGrpc.getLeaseKeepAliveMethod(), call -> {
-            call.listen(response -> renewed(call, response), status -> stage.later(Client.BACKOFF,
+            call.listen(response -> renewed(call, response), _ -> stage.later(Client.BACKOFF,
                     renewalsLeft > 0 ? () -> keepAlive(done) : done));
             renew(call);
         });

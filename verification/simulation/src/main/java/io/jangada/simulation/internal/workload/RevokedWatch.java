@@ -28,7 +28,7 @@ final class RevokedWatch {
 
     void start(Runnable done) {
         user.client().open(WatchGrpc.getWatchMethod(), call -> {
-            call.listen(response -> received(call, response), status -> done.run());
+            call.listen(response -> received(call, response), _ -> done.run());
             call.send(create);
         });
     }

@@ -70,18 +70,18 @@ public record Script(Stage stage, Recorder recorder, Client client) {
     }
 
     Job send(Supplier<Request> request) {
-        return done -> send(request.get(), ignored -> done.run());
+        return done -> send(request.get(), _ -> done.run());
     }
 
     /** A call that changes no key. Only its status is checked. */
     <Q extends Message, R> Job call(MethodDescriptor<Q, R> method, Q request) {
-        return done -> client.call(method, request, ignored -> done.run());
+        return done -> client.call(method, request, _ -> done.run());
     }
 
     /** A call that changes no key. {@code check} gets its result. */
     <Q extends Message, R> Job call(MethodDescriptor<Q, R> method, Q request,
             Consumer<Reply<R>> check) {
-        return done -> client.call(method, request, check.andThen(ignored -> done.run()));
+        return done -> client.call(method, request, check.andThen(_ -> done.run()));
     }
 
     /** A call that changes no key. If it succeeds, it must have one response that {@code isRight}. */

@@ -43,7 +43,7 @@ public final class ClientNetwork implements Stage {
     }
 
     private static void close(Channel channel) {
-        var ignored = channel.close();
+        var _ = channel.close();
     }
 
     @Override

@@ -94,8 +94,8 @@ public final class Handshakes {
         return switch (meeting) {
             case Origin.Agreed(Origin origin) -> Optional.of(origin);
             case Origin.Waiting(Origin origin) -> Optional.of(origin);
-            case Origin.Refused ignored -> Optional.empty();
-            case Origin.Superseded ignored -> Optional.empty();
+            case Origin.Refused _ -> Optional.empty();
+            case Origin.Superseded _ -> Optional.empty();
         };
     }
 

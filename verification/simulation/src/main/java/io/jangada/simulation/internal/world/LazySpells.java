@@ -20,7 +20,7 @@ final class LazySpells {
     static void start(long seed, RaftNode<?> node, EventLoop loop) {
         if (Chance.of(seed, "laziness").once(3)) {
             GroupInternals group = GroupInternals.of(node);
-            group.mayApplyLate(command -> true);
+            group.mayApplyLate(_ -> true);
             next(group, loop, Chance.of(seed, "laziness of member " + node.status().memberId()));
         }
     }

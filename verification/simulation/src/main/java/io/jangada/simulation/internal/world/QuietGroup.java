@@ -106,11 +106,11 @@ public final class QuietGroup {
 
     private void propose(RaftNode<Boolean> node) {
         for (int i = chance.between(0, COMMANDS_MAX); i > 0; i--) {
-            CompletableFuture<?> unusedEnd = node
+            CompletableFuture<?> _ = node
                     .propose(Bytes.utf8("x".repeat(chance.between(1, COMMAND_BYTES_MAX))));
         }
         if (chance.once(3)) {
-            CompletableFuture<?> unusedEnd = node.propose(POISON);
+            CompletableFuture<?> _ = node.propose(POISON);
         }
     }
 

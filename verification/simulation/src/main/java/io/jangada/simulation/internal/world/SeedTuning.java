@@ -135,7 +135,7 @@ public final class SeedTuning implements Tuning {
     private IntConsumer speed() {
         long commandNanos = ApplyTimes.commandNanos(scenario.seed(), id);
         if (commandNanos == 0) {
-            return count -> {};
+            return _ -> {};
         }
         world.trace().tell("member " + id + " takes " + commandNanos / 1_000 + " us for a command");
         world.marks().see(RarePoints.Point.SLOW_STATE_MACHINE);

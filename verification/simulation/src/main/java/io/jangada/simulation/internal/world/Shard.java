@@ -75,7 +75,7 @@ public final class Shard implements MemberView {
         invariants = new Invariants(world.trace(), new MessageChecks(scenario, clock, this),
                 new MemoryLimits(scenario), steadyLeader, new Laggards(scenario, clock, this));
         invariants.reportTo(world.invariants(), toString());
-        invariants.tellFirsts((command, result) -> history.applied(command.data()));
+        invariants.tellFirsts((command, _) -> history.applied(command.data()));
     }
 
     /** Checks the log on {@code seat} before its process starts. */
@@ -109,7 +109,7 @@ public final class Shard implements MemberView {
 
     private void stop(Running member) {
         world.trace().tell(this + ": member " + member.id() + " stops");
-        CompletableFuture<?> unusedEnd = member.process().host().stop(group)
+        CompletableFuture<?> _ = member.process().host().stop(group)
                 .thenRun(() -> running.remove(member.id(), member));
     }
 

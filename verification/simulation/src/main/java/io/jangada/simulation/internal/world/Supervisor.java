@@ -78,8 +78,8 @@ final class Supervisor {
                 .anyMatch(name -> name.endsWith(DAMAGED_SUFFIX))) {
             world.marks().see(RarePoints.Point.LOG_SET_ASIDE);
         }
-        var unused = process.stopped()
-                .whenComplete((ignored, failure) -> exited(seat, process, failure));
+        var _ = process.stopped()
+                .whenComplete((_, failure) -> exited(seat, process, failure));
     }
 
     private void refused(Seat seat, Exception why) {

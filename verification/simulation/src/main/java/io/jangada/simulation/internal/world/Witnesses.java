@@ -49,7 +49,7 @@ public final class Witnesses {
                 MemberFiles.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
                 MemberRecord.SLOT_BYTES)) {
             return file.content().filter(fact).isPresent();
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             return false;
         }
     }

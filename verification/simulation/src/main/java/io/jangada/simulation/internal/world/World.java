@@ -71,8 +71,8 @@ public final class World implements MemberView {
     private final Supervisor supervisor;
     private final Chance machines;
     private final Map<Long, Seat> seats = new TreeMap<>();
-    private Consumer<ServerProcess> leads = member -> {};
-    private Consumer<ServerProcess> joint = member -> {};
+    private Consumer<ServerProcess> leads = _ -> {};
+    private Consumer<ServerProcess> joint = _ -> {};
     private Duration forces = Duration.ZERO;
     private long slow;
     private long endedCommitMax;
@@ -180,7 +180,7 @@ public final class World implements MemberView {
     private static void checkSpace(Seat seat, ServerProcess process) {
         try {
             process.space().check(process, seat.disk().copy());
-        } catch (IOException unreadable) {
+        } catch (IOException _) {
             // The next start checks whether a fault has made the log unreadable.
         }
     }

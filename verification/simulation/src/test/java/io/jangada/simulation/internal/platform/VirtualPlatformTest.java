@@ -179,7 +179,7 @@ class VirtualPlatformTest {
         }
 
         MemoryDisk disk(String name) {
-            return disks.computeIfAbsent(name, ignored -> new MemoryDisk());
+            return disks.computeIfAbsent(name, _ -> new MemoryDisk());
         }
 
         String leader() {
@@ -242,7 +242,7 @@ class VirtualPlatformTest {
             }
 
             void send(String text) {
-                var ignored = channel
+                var _ = channel
                         .writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
             }
 

@@ -36,7 +36,7 @@ class ServerRunTest {
     /* If ten waiters took their places before that watcher began, the checker would have too many orders to try. */
     @Test
     void watchesAllKeysBeforeTheFirstWorkload() {
-        runWithoutFaults().play(workloads -> assertThat(trace.lines())
+        runWithoutFaults().play(_ -> assertThat(trace.lines())
                 .anyMatch(line -> line.contains("Watch begins at revision")));
     }
 

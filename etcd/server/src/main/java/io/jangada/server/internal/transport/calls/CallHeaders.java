@@ -100,7 +100,7 @@ public final class CallHeaders {
             fields.add(bytes(name));
             fields.add(
                     Base64.getDecoder().decode(text.substring(text.lastIndexOf(',') + 1).strip()));
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException _) {
             throw Status.INTERNAL.withDescription("the header " + name + " is not valid Base64")
                     .asException();
         }

@@ -57,7 +57,7 @@ public final class ClientChannel {
         ClientChannel client = new ClientChannel(channel, scheduler, users);
         channel.attr(KEY).set(client);
         client.count(CONNECTION_BYTES);
-        channel.closeFuture().addListener(closed -> client.own.close());
+        channel.closeFuture().addListener(_ -> client.own.close());
     }
 
     /** Empty if the port of {@code channel} has no scheduler. */
@@ -134,7 +134,7 @@ public final class ClientChannel {
     private static Optional<String> verifiedName(SSLSession session) {
         try {
             return CertificateNames.commonName((X509Certificate) session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException withoutCertificate) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }
@@ -142,7 +142,7 @@ public final class ClientChannel {
     private void count(int bytes) {
         own.close();
         own = scheduler.openConnection(name, channel, () -> later(() -> {
-            var ignored = channel.close();
+            var _ = channel.close();
         }));
         own.hold(bytes);
     }
@@ -151,7 +151,7 @@ public final class ClientChannel {
     private void later(Runnable task) {
         try {
             channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException stopped) {
+        } catch (RejectedExecutionException _) {
             // The loop has closed its connections.
         }
     }

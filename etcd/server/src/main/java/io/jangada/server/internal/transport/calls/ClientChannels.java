@@ -43,7 +43,7 @@ public final class ClientChannels {
     Optional<String> user(Credential credential) {
         Tokens known = tokens;
         return switch (credential) {
-            case Credential.None ignored -> Optional.empty();
+            case Credential.None _ -> Optional.empty();
             case Credential.CommonName(String name) ->
                 certificatesAreUsers && !name.isEmpty() ? Optional.of(name) : Optional.empty();
             case Credential.Token(String text) -> known != null

@@ -16,7 +16,7 @@ public final class ConnectionErrors {
     /** Logs {@code cause}, and closes the connection. */
     public static void close(ChannelHandlerContext context, Throwable cause) {
         log(context.channel(), cause);
-        var ignored = context.close();
+        var _ = context.close();
     }
 
     /** Logs {@code cause} with its stack trace. */

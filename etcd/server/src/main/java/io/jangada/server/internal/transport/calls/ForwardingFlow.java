@@ -42,7 +42,7 @@ public abstract class ForwardingFlow implements Http2RemoteFlowController {
 
     /** Writes a frame that resets {@code stream}. Does not flush. */
     public final void writeReset(Http2Stream stream) {
-        var ignored = encoder.writeRstStream(channelHandlerContext(), stream.id(),
+        var _ = encoder.writeRstStream(channelHandlerContext(), stream.id(),
                 Http2Error.INTERNAL_ERROR.code(), channelHandlerContext().newPromise());
     }
 

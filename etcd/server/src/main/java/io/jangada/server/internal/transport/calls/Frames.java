@@ -53,7 +53,7 @@ final class Frames {
     }
 
     void head(Http2Stream stream, Http2Headers headers) {
-        var ignored = codec.encoder().writeHeaders(context, stream.id(), headers, 0, false,
+        var _ = codec.encoder().writeHeaders(context, stream.id(), headers, 0, false,
                 context.newPromise());
         flushSoon();
     }
@@ -63,7 +63,7 @@ final class Frames {
     ChannelFuture data(Http2Stream stream, ByteBuf data, Ticket ticket, Turn sending) {
         flushSoon();
         while (data.readableBytes() > PIECE_BYTES) {
-            var ignored = piece(stream, data.readRetainedSlice(PIECE_BYTES), ticket, null);
+            var _ = piece(stream, data.readRetainedSlice(PIECE_BYTES), ticket, null);
         }
         return piece(stream, data, ticket, sending);
     }
@@ -84,7 +84,7 @@ final class Frames {
     void end(Http2Stream stream, Http2Headers trailers, ChannelFutureListener written) {
         ChannelPromise promise = context.newPromise().addListener(written);
         stopRequestsAfter(promise, stream);
-        var ignored = codec.encoder().writeHeaders(context, stream.id(), trailers, 0, true,
+        var _ = codec.encoder().writeHeaders(context, stream.id(), trailers, 0, true,
                 promise);
         flushSoon();
     }
@@ -92,7 +92,7 @@ final class Frames {
     /* A client that still sends would keep its stream open (RFC 9113, 8.1). The reset is a later task, because Netty is still writing. */
     private void stopRequestsAfter(ChannelPromise trailers, Http2Stream stream) {
         if (stream.state().remoteSideOpen()) {
-            trailers.addListener(done -> loop().execute(() -> {
+            trailers.addListener(_ -> loop().execute(() -> {
                 if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
                     reset(stream, Http2Error.NO_ERROR);
                 }
@@ -123,7 +123,7 @@ final class Frames {
 
     /** Closes the stream and frees its waiting data, even if the socket accepts no bytes. */
     void reset(Http2Stream stream, Http2Error error) {
-        var ignored = codec.encoder().writeRstStream(context, stream.id(), error.code(),
+        var _ = codec.encoder().writeRstStream(context, stream.id(), error.code(),
                 context.newPromise());
         stream.close();
         flushSoon();

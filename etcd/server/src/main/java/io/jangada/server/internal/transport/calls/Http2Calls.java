@@ -88,7 +88,7 @@ public final class Http2Calls extends Http2FrameAdapter {
             begin(stream, headers);
         }
         if (isLast) {
-            int ignored = onDataRead(context, id, Unpooled.EMPTY_BUFFER, 0, true);
+            int _ = onDataRead(context, id, Unpooled.EMPTY_BUFFER, 0, true);
         }
     }
 
@@ -119,7 +119,7 @@ public final class Http2Calls extends Http2FrameAdapter {
 
     private void refuse(Http2Stream stream, HttpResponseStatus http, Status status) {
         frames.end(stream, CallHeaders.onlyEnd(http, status, new Metadata())
-                .set(CallHeaders.ACCEPTED_ENCODINGS, CallHeaders.GZIP), written -> {});
+                .set(CallHeaders.ACCEPTED_ENCODINGS, CallHeaders.GZIP), _ -> {});
     }
 
     @Override

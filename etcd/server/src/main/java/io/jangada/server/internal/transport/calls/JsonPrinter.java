@@ -133,7 +133,7 @@ public final class JsonPrinter {
         try {
             printField(in, out);
             return true;
-        } catch (BufferUnderflowException incomplete) { // At most once for each piece of the message.
+        } catch (BufferUnderflowException _) { // At most once for each piece of the message.
             in.position(start);
             return false;
         }
@@ -210,7 +210,7 @@ public final class JsonPrinter {
 
     /* A response that a newer leader has made may have unknown fields. */
     private static void skip(int wireType, ByteBuffer in) {
-        long ignored = switch (wireType) {
+        long _ = switch (wireType) {
             case WireFormat.WIRETYPE_VARINT -> varint(in);
             case WireFormat.WIRETYPE_FIXED64 -> in.getLong();
             case WireFormat.WIRETYPE_FIXED32 -> in.getInt();

@@ -123,7 +123,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
 
     /** Runs {@code action} when the call is over. */
     public void whenOver(Runnable action) {
-        lifetime().addListener(over -> action.run(), Runnable::run);
+        lifetime().addListener(_ -> action.run(), Runnable::run);
     }
 
     /* A marshaller that parses another one's stream of the same type takes the message itself. */
@@ -180,7 +180,7 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
             inParts(message, new JsonParts.Whole(message.toByteString())).pull();
         } else {
             ByteBuf text = print(message);
-            var unusedTurn = ticket().sending(text.capacity()); // It ends with the ticket.
+            var _ = ticket().sending(text.capacity()); // It ends with the ticket.
             write(() -> {
                 completed(status);
                 sink.only(text);

@@ -46,7 +46,7 @@ final class Messages {
             try (OutputStream out = isGzip
                     ? new GZIPOutputStream(new ByteBufOutputStream(buffer))
                     : new ByteBufOutputStream(buffer)) {
-                long ignored = encoded instanceof Drainable whole
+                long _ = encoded instanceof Drainable whole
                         ? whole.drainTo(out)
                         : encoded.transferTo(out);
             }
@@ -94,7 +94,7 @@ final class Messages {
                         .asException();
             }
             return Unpooled.wrappedBuffer(plain);
-        } catch (IOException malformed) {
+        } catch (IOException _) {
             throw Status.INTERNAL.withDescription("the compressed message is not valid gzip data")
                     .asException();
         }

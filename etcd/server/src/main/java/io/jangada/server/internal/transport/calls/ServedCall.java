@@ -222,7 +222,7 @@ abstract sealed class ServedCall<A, B> extends ServerCall<A, B> implements CallT
         try {
             loop.execute(task);
             return true;
-        } catch (RejectedExecutionException stopped) {
+        } catch (RejectedExecutionException _) {
             return false;
         }
     }

@@ -59,7 +59,7 @@ final class ShortAnswer implements Http2RemoteFlowController.FlowControlled {
             written.tryFailure(aboveClientsLimit);
             return;
         }
-        var ignored = context.write(out,
+        var _ = context.write(out,
                 leftBytes == 0 ? written : context.newPromise().addListener(part -> {
                     if (!part.isSuccess()) {
                         written.tryFailure(part.cause());

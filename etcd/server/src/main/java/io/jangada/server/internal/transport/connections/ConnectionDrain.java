@@ -44,7 +44,7 @@ public final class ConnectionDrain {
     public static CompletableFuture<Void> begin(Channel connection) {
         ConnectionDrain drain = new ConnectionDrain(connection);
         HttpExchange.endKeepAlive(connection);
-        connection.closeFuture().addListener(closed -> drain.drained.complete(null));
+        connection.closeFuture().addListener(_ -> drain.drained.complete(null));
         connection.eventLoop().execute(drain::awaitNextRequest);
         return drain.drained;
     }
@@ -76,7 +76,7 @@ public final class ConnectionDrain {
         OpenCalls calls = OpenCalls.of(channel);
         calls.mark();
         ChannelHandlerContext context = channel.pipeline().context(http2);
-        var ignored = http2.goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(),
+        var _ = http2.goAway(context, Integer.MAX_VALUE, Http2Error.NO_ERROR.code(),
                 Unpooled.EMPTY_BUFFER, channel.newPromise());
         ping(http2, () -> {
             StreamLimit.acceptNoMore(http2, context);
@@ -91,7 +91,7 @@ public final class ConnectionDrain {
     private void endHttp1() {
         HttpHandler http1 = channel.pipeline().get(HttpHandler.class);
         if (http1 == null ? isOpening() : http1.idleNanos().isPresent()) {
-            var ignored = channel.close();
+            var _ = channel.close();
         }
         drained.complete(null);
     }
@@ -100,7 +100,7 @@ public final class ConnectionDrain {
     private void ping(Http2ConnectionHandler http2, Runnable next) {
         long number = ++pingCount;
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        var unusedEnd = answered.thenRun(() -> after(0, next));
+        var _ = answered.thenRun(() -> after(0, next));
         http2.decoder()
                 .frameListener(new Http2FrameListenerDecorator(http2.decoder().frameListener()) {
                     @Override
@@ -115,7 +115,7 @@ public final class ConnectionDrain {
                 answered.complete(null);
             }
         });
-        var ignored = http2.encoder().writePing(channel.pipeline().context(http2), false, number,
+        var _ = http2.encoder().writePing(channel.pipeline().context(http2), false, number,
                 channel.newPromise());
         channel.flush();
     }

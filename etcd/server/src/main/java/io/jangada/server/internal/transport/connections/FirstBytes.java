@@ -32,7 +32,7 @@ public abstract class FirstBytes extends ByteToMessageDecoder {
     }
 
     protected static void close(ChannelHandlerContext context) {
-        var ignored = context.close();
+        var _ = context.close();
     }
 
     @Override

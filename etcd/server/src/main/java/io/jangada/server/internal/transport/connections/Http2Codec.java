@@ -90,7 +90,7 @@ final class Http2Codec extends Http2ConnectionHandler {
         private void limitOwnResets(int resetsMax) {
             try {
                 encoderEnforceMaxRstFramesPerWindow(resetsMax, ClientLimits.RESETS_SECONDS);
-            } catch (NoSuchMethodError olderNetty) {
+            } catch (NoSuchMethodError _) {
                 // The test kit runs with the application's Netty, and that of Spring Boot 3.5.0 has no such limit.
             }
         }

@@ -233,7 +233,7 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
             if (part instanceof LastHttpContent) { // A separate, empty frame tells CountedWindows that the answer is complete.
                 maybeOpenWindow(); // A refused client may finish its request before it reads.
                 written = encoder.writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true,
-                        context.newPromise().addListener(done -> end()));
+                        context.newPromise().addListener(_ -> end()));
             }
             windows.flush();
             return written;

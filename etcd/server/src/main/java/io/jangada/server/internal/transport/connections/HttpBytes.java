@@ -15,7 +15,7 @@ import java.util.function.IntConsumer;
  */
 public final class HttpBytes extends ChannelDuplexHandler {
     private Ticket ticket = Ticket.UNSCHEDULED;
-    private IntConsumer onRead = bytes -> {};
+    private IntConsumer onRead = _ -> {};
 
     /** The next writes belong to {@code value}. */
     void writeFor(Ticket value) {
@@ -57,7 +57,7 @@ public final class HttpBytes extends ChannelDuplexHandler {
     private void writePiece(ChannelHandlerContext context, ByteBuf piece, ChannelPromise promise) {
         Ticket owner = ticket;
         int bytes = piece.readableBytes();
-        var ignored = context.write(piece, promise.addListener(done -> {
+        var _ = context.write(piece, promise.addListener(done -> {
             if (done.isSuccess()) {
                 owner.sent(bytes);
             } else if (context.channel().isOpen()) {

@@ -125,7 +125,7 @@ public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
             return;
         }
         if (HttpUtil.is100ContinueExpected(head)) {
-            var ignored = context().writeAndFlush(
+            var _ = context().writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         } else if (head.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
             exchange.send(HttpResponseStatus.EXPECTATION_FAILED, HttpExchange.TEXT, "");
@@ -194,7 +194,7 @@ public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
         if (!exchange.hasArrived()) {
             linger();
         } else if (!exchange.keepsAlive()) {
-            var ignored = context().close();
+            var _ = context().close();
         } else {
             current = null;
             idleSinceNanos = nowNanos();
@@ -210,10 +210,10 @@ public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
         channel.config().setAutoRead(true);
         if (channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
-            var ignored = duplex.shutdownOutput();
+            var _ = duplex.shutdownOutput();
         }
         ChannelTimers.schedule(channel, () -> {
-            var ignored = channel.close();
+            var _ = channel.close();
         }, LINGER_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -221,7 +221,7 @@ public final class HttpHandler extends SimpleChannelInboundHandler<HttpObject>
     @Override
     public void reset() {
         if (context().channel().isOpen()) {
-            var ignored = context().pipeline().firstContext().close();
+            var _ = context().pipeline().firstContext().close();
         }
     }
 

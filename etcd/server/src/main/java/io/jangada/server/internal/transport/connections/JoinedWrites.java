@@ -39,7 +39,7 @@ final class JoinedWrites extends ChannelOutboundHandlerAdapter {
         if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES_MAX
                 || !context.channel().isWritable()) {
             writeWaiting(context);
-            var ignored = context.write(message, promise);
+            var _ = context.write(message, promise);
             return;
         }
         waiting.add(bytes);
@@ -75,9 +75,9 @@ final class JoinedWrites extends ChannelOutboundHandlerAdapter {
         promises = new ArrayList<>();
         waiting.clear();
         waitingBytes = 0;
-        var ignored = context.write(joined).addListener(result -> {
+        var _ = context.write(joined).addListener(result -> {
             for (ChannelPromise promise : written) {
-                boolean unused = result.isSuccess()
+                boolean _ = result.isSuccess()
                         ? promise.trySuccess()
                         : promise.tryFailure(result.cause());
             }

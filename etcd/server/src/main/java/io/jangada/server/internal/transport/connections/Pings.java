@@ -98,13 +98,13 @@ public final class Pings extends IdleStateHandler {
             return;
         }
         ChannelHandlerContext ofCodec = context.pipeline().context(codec);
-        var unusedPing = codec.encoder().writePing(ofCodec, false, 0, context.newPromise());
+        var _ = codec.encoder().writePing(ofCodec, false, 0, context.newPromise());
         ofCodec.flush();
         long readsBefore = reads;
         if (times.timeout.compareTo(Duration.ZERO) > 0) {
             ChannelTimers.schedule(context.channel(), () -> {
                 if (reads == readsBefore) {
-                    var ignored = context.close();
+                    var _ = context.close();
                 }
             }, times.timeout.toMillis(), TimeUnit.MILLISECONDS);
         }

@@ -98,6 +98,6 @@ final class StalledClients extends ChannelInboundHandlerAdapter {
                 "connection of a stalled client closed from={} reason=\"it does not read\" hint=\"{}\"",
                 context.channel().remoteAddress(),
                 "the client stopped reading responses; check that client");
-        var ignored = context.close();
+        var _ = context.close();
     }
 }

@@ -50,7 +50,7 @@ public final class StalledRequests extends IdleStateHandler {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)
             throws Exception {
         waitingWrites++;
-        super.write(context, message, promise.unvoid().addListener(done -> waitingWrites--));
+        super.write(context, message, promise.unvoid().addListener(_ -> waitingWrites--));
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class StalledRequests extends IdleStateHandler {
                     event.state() == IdleState.READER_IDLE
                             ? "incomplete request"
                             : "the client stopped reading the response");
-            var ignored = context.close();
+            var _ = context.close();
         }
     }
 }

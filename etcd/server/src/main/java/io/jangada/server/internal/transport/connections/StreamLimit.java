@@ -45,14 +45,14 @@ final class StreamLimit extends Http2FrameListenerDecorator {
     static void acceptNoMore(Http2ConnectionHandler connection, ChannelHandlerContext context) {
         int last = connection.connection().remote().lastStreamCreated();
         context.channel().attr(LAST_STREAM).set(last);
-        var ignored = connection.encoder().frameWriter().writeGoAway(context, last,
+        var _ = connection.encoder().frameWriter().writeGoAway(context, last,
                 Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
     }
 
     /** Ends a stream that has just begun. The client may repeat the request (RFC 9113, 8.7). */
     static void refuse(Http2ConnectionEncoder encoder, ChannelHandlerContext context, int id) {
         Http2Stream stream = encoder.connection().stream(id);
-        var ignored = encoder.writeRstStream(context, id, Http2Error.REFUSED_STREAM.code(),
+        var _ = encoder.writeRstStream(context, id, Http2Error.REFUSED_STREAM.code(),
                 context.newPromise());
         stream.close(); // Otherwise it would count until the frame is sent.
     }

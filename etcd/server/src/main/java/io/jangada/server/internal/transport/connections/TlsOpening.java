@@ -84,7 +84,7 @@ public final class TlsOpening extends ChannelInboundHandlerAdapter {
                     LOGGER.warn("rejected connection on client endpoint remote-addr={} error={}",
                             context.channel().remoteAddress(), reason);
                 }
-                var ignored = context.close();
+                var _ = context.close();
             }
             default -> context.fireUserEventTriggered(event);
         }

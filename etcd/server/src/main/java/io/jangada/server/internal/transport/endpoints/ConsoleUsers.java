@@ -55,7 +55,7 @@ public record ConsoleUsers(boolean isOn, ConsoleMode mode) {
             return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate own
                     ? CertificateNames.commonName(own).filter(name -> !name.isEmpty())
                     : Optional.empty();
-        } catch (SSLPeerUnverifiedException none) {
+        } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
     }

@@ -85,7 +85,7 @@ public enum MemberCheck {
             return "range error: etcdserver: server stopped";
         }
         try (ReadView view = member.store().view()) {
-            var ignored = view.get(ANY_KEY);
+            var _ = view.get(ANY_KEY);
             return "";
         } catch (CorruptStoreException damaged) {
             return "range error: " + damaged.getMessage();

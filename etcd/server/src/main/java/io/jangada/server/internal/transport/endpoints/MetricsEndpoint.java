@@ -51,7 +51,7 @@ public final class MetricsEndpoint implements HttpEndpoint {
         boolean compresses = exchange.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING).stream()
                 .anyMatch(GZIP.asPredicate());
         try {
-            CompletableFuture<?> unusedEnd = CompletableFuture
+            CompletableFuture<?> _ = CompletableFuture
                     .supplyAsync(() -> compresses ? gzip(metrics.get()) : metrics.get(), scrapes)
                     .whenCompleteAsync((body, failure) -> {
                         if (failure == null) {
@@ -65,7 +65,7 @@ public final class MetricsEndpoint implements HttpEndpoint {
                                     "cannot read the metrics: see the member's log\n");
                         }
                     }, exchange::inLoop);
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException _) {
             exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
                     WAITING_MAX + " metrics requests are already queued: retry later\n");
         }

@@ -25,7 +25,7 @@ public final class ReportEndpoint {
             exchange.send(HttpResponseStatus.SERVICE_UNAVAILABLE, HttpExchange.TEXT,
                     "the member is starting: retry later\n");
         } else {
-            var unusedEnd = source.get()
+            var _ = source.get()
                     .thenAccept(
                             json -> exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, json));
         }

@@ -196,7 +196,7 @@ public final class HttpExchange {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : path.split("/", -1)) {
             if (part.equals("..")) {
-                var ignored = parts.pollLast();
+                var _ = parts.pollLast();
             } else if (!part.isEmpty() && !part.equals(".")) {
                 parts.addLast(part);
             }
@@ -323,7 +323,7 @@ public final class HttpExchange {
 
     /** Sends the whole answer. It counts, but never waits for a turn. Any thread. */
     public void send(HttpResponseStatus status, String type, byte[] body) {
-        var unusedTurn = ticket.sending(body.length); // It ends with the ticket.
+        var _ = ticket.sending(body.length); // It ends with the ticket.
         inLoop(() -> sendCounted(status, type, Unpooled.wrappedBuffer(body)));
     }
 
@@ -362,7 +362,7 @@ public final class HttpExchange {
                     HttpResponseStatus.OK);
             describe(response, JSON);
             HttpUtil.setTransferEncodingChunked(response, !isOld(request));
-            var ignored = output.write(response);
+            var _ = output.write(response);
         }
         if (over) {
             json.release();
@@ -396,7 +396,7 @@ public final class HttpExchange {
     private void finish(LastHttpContent last) {
         if (!over) {
             letGo();
-            var ignored = output.write(last);
+            var _ = output.write(last);
         }
     }
 

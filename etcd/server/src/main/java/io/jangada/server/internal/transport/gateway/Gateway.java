@@ -102,7 +102,7 @@ public final class Gateway implements HttpEndpoint {
         var requests = new GatewayRequests(route, exchange.ticket(), () -> {});
         requests.add(exchange.body().take());
         requests.end();
-        var ignored = start(exchange, route,
+        var _ = start(exchange, route,
                 new LocalCall.Origin(exchange.context().channel(), metadata, nanos.orElse(0),
                         exchange.ticket(), requests, new LinesSink(exchange, route)));
     }

@@ -105,7 +105,7 @@ final class GatewayRequests implements LocalCall.Requests {
     private @Nullable Message takeNext() throws InvalidProtocolBufferException, StatusException {
         while (!texts.isEmpty()) {
             if (values == null) {
-                long ignored = countValues(texts.element());
+                long _ = countValues(texts.element());
                 values = new JsonStreamParser(texts.element().text());
             }
             if (values.hasNext()) {

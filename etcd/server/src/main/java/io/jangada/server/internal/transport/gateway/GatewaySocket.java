@@ -74,7 +74,7 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
             return null;
         }
         try {
-            var ignored = handshaker.handshake(http.channel(),
+            var _ = handshaker.handshake(http.channel(),
                     new DefaultFullHttpRequest(head.protocolVersion(), head.method(), head.uri(),
                             Unpooled.EMPTY_BUFFER, head.headers(), EmptyHttpHeaders.INSTANCE));
         } catch (WebSocketHandshakeException malformed) {
@@ -109,7 +109,7 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
         if (frame instanceof PingWebSocketFrame) {
             waitingPongs++;
             channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()))
-                    .addListener(done -> {
+                    .addListener(_ -> {
                         waitingPongs--;
                         adjustReading();
                     });
@@ -150,7 +150,7 @@ final class GatewaySocket extends SimpleChannelInboundHandler<WebSocketFrame> im
 
     @Override
     public void only(ByteBuf json) {
-        var ignored = message(json);
+        var _ = message(json);
         end();
     }
 

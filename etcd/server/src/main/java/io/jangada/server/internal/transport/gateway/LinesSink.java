@@ -38,7 +38,7 @@ record LinesSink(HttpExchange exchange, GatewayRoute route) implements JsonSink 
     public void failed(Status status) {
         String json = route.error(status);
         if (exchange.hasBegun()) {
-            var ignored = exchange
+            var _ = exchange
                     .piece(Unpooled.copiedBuffer(json + "\n", StandardCharsets.UTF_8));
             exchange.end();
         } else {

@@ -72,7 +72,7 @@ class Http2RequestsTest {
 
     @AfterEach
     void stop() {
-        var ignored = loops.shutdownGracefully();
+        var _ = loops.shutdownGracefully();
         server.close();
     }
 
@@ -171,7 +171,7 @@ class Http2RequestsTest {
     private static CompletableFuture<FullHttpResponse> begin(Channel connection,
             FullHttpRequest request) throws Exception {
         CompletableFuture<FullHttpResponse> answer = new CompletableFuture<>();
-        var ignored = new Http2StreamChannelBootstrap(connection)
+        var _ = new Http2StreamChannelBootstrap(connection)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel stream) {

@@ -52,10 +52,10 @@ class StalledClientsTest {
     private Http2Stream answered(int stream, boolean isWhole, int bytes) throws Exception {
         Http2Stream called = http2.connection().remote().createStream(stream, isWhole);
         ChannelHandlerContext context = channel.pipeline().context(http2);
-        var unusedData = http2.encoder().writeData(context, stream,
+        var _ = http2.encoder().writeData(context, stream,
                 Unpooled.wrappedBuffer(new byte[bytes]), 0, false, channel.newPromise());
         if (isWhole) {
-            var ignored = http2.encoder().writeHeaders(context, stream, new DefaultHttp2Headers(),
+            var _ = http2.encoder().writeHeaders(context, stream, new DefaultHttp2Headers(),
                     0, true, channel.newPromise());
         }
         return called;
@@ -128,8 +128,8 @@ class StalledClientsTest {
     }
 
     private static void leaveUnread(EmbeddedChannel client, int bytes) {
-        var ignored = client.write(Unpooled.wrappedBuffer(new byte[bytes]));
-        boolean unusedRead = client.writeInbound(Unpooled.EMPTY_BUFFER);
+        var _ = client.write(Unpooled.wrappedBuffer(new byte[bytes]));
+        boolean _ = client.writeInbound(Unpooled.EMPTY_BUFFER);
         assertThat(client.config().isAutoRead()).isFalse();
     }
 
