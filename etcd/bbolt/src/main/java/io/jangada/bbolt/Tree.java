@@ -74,7 +74,7 @@ final class Tree {
     private void add(int level, Element element) throws IOException {
         Level open = levels.get(level);
         if (open.isFullFor(element)) {
-            Element kept = open.isLeaf ? null : open.elements.remove(open.elements.size() - 1);
+            Element kept = open.isLeaf ? null : open.elements.removeLast();
             raise(level);
             if (kept != null) {
                 open.add(kept);
@@ -87,7 +87,7 @@ final class Tree {
      * Writes the open node of {@code level}, adds it to the level above, and starts an empty node.
      */
     private void raise(int level) throws IOException {
-        ByteBuffer first = levels.get(level).elements.get(0).key;
+        ByteBuffer first = levels.get(level).elements.getFirst().key;
         long page = write(levels.get(level));
         if (level + 1 == levels.size()) {
             levels.add(new Level(false));

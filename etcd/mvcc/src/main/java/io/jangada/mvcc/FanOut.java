@@ -88,7 +88,7 @@ final class FanOut {
         List<Event> ofRange = null;
         for (Watch watch : List.copyOf(share.group.watches)) {
             if (workBytes >= WORK_BYTES_MAX) {
-                watch.nextRevisionTo(share.listed.get(0).revision());
+                watch.nextRevisionTo(share.listed.getFirst().revision());
                 postponed.add(watch);
             } else {
                 ofRange = ofRange == null ? share.all() : ofRange;
@@ -100,7 +100,7 @@ final class FanOut {
     private void offer(Watch watch, List<Event> ofRange) {
         workBytes += WATCHER_BYTES + (long) EVENT_BYTES * ofRange.size();
         boolean wantsAll = watch.request().suppressed().isEmpty()
-                && watch.wants(ofRange.get(0));
+                && watch.wants(ofRange.getFirst());
         List<Event> wanted = wantsAll ? ofRange : ofRange.stream().filter(watch::wants).toList();
         int begin = 0;
         // A listener may cancel the watcher while it handles an earlier batch.

@@ -127,7 +127,7 @@ final class KeyCounts {
     private static List<Section> joined(List<Section> sections, int rowsMax) {
         List<Section> joined = new ArrayList<>();
         for (Section next : sections) {
-            Section last = joined.isEmpty() ? next : joined.get(joined.size() - 1);
+            Section last = joined.isEmpty() ? next : joined.getLast();
             if (!joined.isEmpty() && last.isKnown() && next.isKnown()
                     && last.rows + next.rows <= rowsMax) {
                 joined.set(joined.size() - 1, new Section(last.start, last.keys + next.keys,
@@ -271,7 +271,7 @@ final class KeyCounts {
      * section did.
      */
     KeyCounts with(List<Section> parts) {
-        int replaced = section(parts.get(0).start);
+        int replaced = section(parts.getFirst().start);
         List<Section> sections = toSections();
         sections.remove(replaced);
         sections.addAll(replaced, parts);

@@ -122,7 +122,7 @@ final class Lookback implements AutoCloseable {
     /** Reads the changes {@code ids} from {@code reader} together. */
     static List<Version> versions(BackendReader reader, List<ChangeId> ids) {
         if (ids.size() == 1) {
-            return List.of(version(reader, ids.get(0)));
+            return List.of(version(reader, ids.getFirst()));
         }
         List<Optional<ByteString>> rows = reader.getAll(Table.HISTORY,
                 ids.stream().map(ChangeId::row).toList());

@@ -59,7 +59,7 @@ final class PageBuilder {
             prefixBytes += CodedOutputStream.computeUInt32SizeNoTag(one.wholeBytes());
         }
         return new RangeSize(found.size(), prefixBytes + bytes,
-                found.isEmpty() ? ByteString.EMPTY : found.get(found.size() - 1).keyValue().key(),
+                found.isEmpty() ? ByteString.EMPTY : found.getLast().keyValue().key(),
                 hasMore);
     }
 

@@ -28,7 +28,7 @@ final class PreviousValues {
             if (event.previousChange().isPresent() && bytes - bytesBefore < revisionBytesMax
                     && isRequested(event)) {
                 into.add(event.withPrevious(before(event)));
-                bytes += into.get(into.size() - 1).bytes();
+                bytes += into.getLast().bytes();
             } else {
                 into.add(event);
             }

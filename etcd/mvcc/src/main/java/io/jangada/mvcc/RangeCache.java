@@ -100,7 +100,7 @@ final class RangeCache {
         }
         RangePage page = state.page(range, options, pageBytesMax);
         ByteString end = page.hasMore()
-                ? KeyRange.single(page.keyValues().get(page.keyValues().size() - 1).key()).end()
+                ? KeyRange.single(page.keyValues().getLast().key()).end()
                 : range.end();
         CachedRange read = CachedRange.of(range.key(), end, revision, options.content(),
                 page.keyValues());

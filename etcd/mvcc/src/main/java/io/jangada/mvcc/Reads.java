@@ -36,7 +36,7 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         RangePage page = page(range, options, Long.MAX_VALUE);
         List<KeyValue> found = page.keyValues();
         long behind = page.hasMore()
-                ? count(new KeyRange(found.get(found.size() - 1).key().concat(ZERO),
+                ? count(new KeyRange(found.getLast().key().concat(ZERO),
                         range.rangeEnd()), at)
                 : 0;
         return new RangeResult(found, found.size() + behind, page.hasMore());

@@ -106,7 +106,7 @@ public final class Watch {
         int taken = listener.offerDivisible(batch);
         nextRevisionTo(taken < events.size()
                 ? events.get(taken).revision()
-                : events.get(events.size() - 1).revision() + 1);
+                : events.getLast().revision() + 1);
         return taken;
     }
 

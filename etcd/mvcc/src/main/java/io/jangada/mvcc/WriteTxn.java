@@ -195,7 +195,7 @@ public final class WriteTxn {
                 delete(present, deletions);
             }
             if (!found.isEmpty()) {
-                from = found.get(found.size() - 1).keyValue().key().concat(ZERO);
+                from = found.getLast().keyValue().key().concat(ZERO);
             }
         } while (!found.isEmpty());
         changes.add(deletions);

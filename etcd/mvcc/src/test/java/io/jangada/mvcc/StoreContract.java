@@ -205,7 +205,7 @@ public abstract class StoreContract {
         out.flush();
         ByteString last = page.keyValues().isEmpty()
                 ? ByteString.EMPTY
-                : page.keyValues().get(page.keyValues().size() - 1).key();
+                : page.keyValues().getLast().key();
         return new RangeSize(page.keyValues().size(), encoded.size(), last, page.hasMore());
     }
 
@@ -469,7 +469,7 @@ public abstract class StoreContract {
             txn.commit();
             batch.commit();
             assertThat(store.revision()).isEqualTo(4);
-            assertThat(seen.get(seen.size() - 1).events()).extracting(e -> e.keyValue().key())
+            assertThat(seen.getLast().events()).extracting(e -> e.keyValue().key())
                     .containsExactly(bytes("a"), bytes("b"));
             assertThat(store.get(bytes("c"))).isPresent();
             try (ReadView view = store.view()) {

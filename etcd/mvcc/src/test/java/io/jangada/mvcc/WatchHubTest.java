@@ -588,7 +588,7 @@ final class WatchHubTest {
             told = batch.revision();
             assertThat(batch.revision())
                     .isGreaterThanOrEqualTo(
-                            batch.events().get(batch.events().size() - 1).revision());
+                            batch.events().getLast().revision());
             for (Event event : batch.events()) {
                 events.add(event);
                 steps.add(new Model.Step(event.type(), event.keyValue()));

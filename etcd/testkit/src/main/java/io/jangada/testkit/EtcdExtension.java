@@ -86,7 +86,7 @@ public final class EtcdExtension
                     + " tests are running, each with its own cluster:"
                     + " call cluster() on the test's thread, and pass the result to other threads");
         }
-        return running.get(0);
+        return running.getFirst();
     }
 
     /** The client URLs of all members. */

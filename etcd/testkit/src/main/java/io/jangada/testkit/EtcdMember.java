@@ -29,9 +29,9 @@ public final class EtcdMember {
 
     EtcdMember(Links links, ServerConfig config) {
         this.links = links;
-        id = ClusterIds.memberId(List.of(config.initialAdvertisePeerUrls().get(0).text()),
+        id = ClusterIds.memberId(List.of(config.initialAdvertisePeerUrls().getFirst().text()),
                 config.initialClusterToken());
-        endpoint = URI.create(config.advertiseClientUrls().get(0).text());
+        endpoint = URI.create(config.advertiseClientUrls().getFirst().text());
         this.config = config;
     }
 

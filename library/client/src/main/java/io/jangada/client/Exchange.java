@@ -126,7 +126,7 @@ final class Exchange implements Pending {
         String before = found.explanation().isEmpty() ? "" : "; " + found.explanation();
         return found.reason() == Refusal.UNAVAILABLE && !unanswered.isEmpty()
                 ? new CallResult.Refused(Refusal.UNAVAILABLE,
-                        unanswered.get(0).host() + " did not respond" + before)
+                        unanswered.getFirst().host() + " did not respond" + before)
                 : found;
     }
 

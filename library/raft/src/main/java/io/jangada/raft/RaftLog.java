@@ -127,7 +127,7 @@ final class RaftLog {
         if (entries.isEmpty()) {
             return;
         }
-        long before = entries.get(0).index() - 1;
+        long before = entries.getFirst().index() - 1;
         Invariant.check(before >= committed,
                 "an append after index %s would replace entries that are committed up to index %s",
                 before,
@@ -341,7 +341,7 @@ final class RaftLog {
             return stable;
         }
         List<Entry> rest = unstable.slice(unstable.offset(), to, left);
-        if (rest.get(0).encodedBytes() > left) {
+        if (rest.getFirst().encodedBytes() > left) {
             return stable;
         }
         var both = new ArrayList<Entry>(stable.size() + rest.size());

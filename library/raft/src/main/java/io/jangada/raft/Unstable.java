@@ -151,7 +151,7 @@ final class Unstable {
 
     /** Appends {@code added}. They replace the entries from the first one's index on. */
     void truncateAndAppend(List<Entry> added) {
-        long from = added.get(0).index();
+        long from = added.getFirst().index();
         if (from <= offset && from < offset + entries.size()) {
             replace(from);
         } else if (from < offset + entries.size()) {

@@ -245,7 +245,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         try {
             return machine instanceof StagedStateMachine<R> staged
                     ? staged.stage(command)
-                    : machine.apply(List.of(command)).get(0);
+                    : machine.apply(List.of(command)).getFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

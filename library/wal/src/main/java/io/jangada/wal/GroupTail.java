@@ -27,7 +27,7 @@ final class GroupTail {
 
     /** Throws if the entries would leave a gap, or begin before the mark. */
     void checkEntries(List<Entry> entries) {
-        long expected = entries.get(0).index();
+        long expected = entries.getFirst().index();
         if (expected <= markIndex || expected > lastIndex + 1) {
             throw new IllegalArgumentException(
                     "invalid WAL write for group " + group + ": cannot append entries from index "

@@ -35,7 +35,7 @@ record SegmentRange(long first, long last) {
         if (found.isEmpty()) {
             return said.isEmpty() ? said : new SegmentRange(said.last, said.last);
         }
-        return new SegmentRange(found.get(0), Math.max(said.last, found.getLast()));
+        return new SegmentRange(found.getFirst(), Math.max(said.last, found.getLast()));
     }
 
     /** The range that {@code names} store. */

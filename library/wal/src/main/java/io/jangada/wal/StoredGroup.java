@@ -69,7 +69,7 @@ public final class StoredGroup {
             } catch (IOException failed) {
                 // The log may have rewritten or dropped the entry meanwhile, and reused its file.
                 List<EntryRun.Part> now = parts(from, bytes);
-                if (!now.isEmpty() && now.get(0).segment().equals(parts.get(0).segment())) {
+                if (!now.isEmpty() && now.getFirst().segment().equals(parts.getFirst().segment())) {
                     throw failed;
                 }
                 parts = now;

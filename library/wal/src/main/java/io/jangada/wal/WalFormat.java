@@ -24,10 +24,10 @@ public final class WalFormat {
         if (sequences.isEmpty()) {
             return OptionalInt.empty();
         }
-        Path path = directory.resolve(SegmentHeader.fileName(sequences.get(0)));
+        Path path = directory.resolve(SegmentHeader.fileName(sequences.getFirst()));
         try (DiskFile file = disk.open(path)) {
             return OptionalInt
-                    .of(SegmentHeader.read(file, path, identity, sequences.get(0)).version());
+                    .of(SegmentHeader.read(file, path, identity, sequences.getFirst()).version());
         } catch (WalCorruptException _) { // Wal.open reports the damage.
             return OptionalInt.empty();
         }

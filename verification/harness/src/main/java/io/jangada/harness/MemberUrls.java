@@ -23,8 +23,8 @@ public record MemberUrls(String name, String clientUrl, String peerUrl, String l
     /** A member at free ports of loopback, without TLS. */
     public static MemberUrls free(String name) throws IOException {
         List<Integer> ports = FreePorts.reserve(2);
-        return new MemberUrls(name, "http://127.0.0.1:" + ports.get(0),
-                "http://127.0.0.1:" + ports.get(ports.size() - 1));
+        return new MemberUrls(name, "http://127.0.0.1:" + ports.getFirst(),
+                "http://127.0.0.1:" + ports.getLast());
     }
 
     /** The host and the port for clients. */

@@ -181,7 +181,7 @@ public final class RocksBackend implements Backend {
             RocksDB database = new DatabaseDirectory(directory, look).open(options, descriptors,
                     handles);
             // RocksDB requires a first family with the name "default"; it stays empty.
-            resources.add(0, handles.get(0));
+            resources.add(0, handles.getFirst());
             opened = true;
             return new RocksBackend(database, handles.subList(1, handles.size()),
                     List.copyOf(resources), new RocksFailures(directory, corrupt),
@@ -498,7 +498,7 @@ public final class RocksBackend implements Backend {
     void release() {
         if (references.decrementAndGet() == 0) {
             families.forEach(ColumnFamilyHandle::close);
-            resources.get(0).close();
+            resources.getFirst().close();
             database.close();
             writeOptions.close();
             nativeBatch.close();

@@ -66,10 +66,10 @@ public record AuthConfig(Token token, Duration simpleTtl, int bcryptCost) {
                                 + "\" must have the form name=value, and each name may appear only once");
             }
         }
-        Token kind = switch (parts.get(0)) {
+        Token kind = switch (parts.getFirst()) {
             case "simple", "" -> new Simple();
             case "jwt" -> jwt(options);
-            default -> throw new ConfigException("--auth-token is \"" + parts.get(0)
+            default -> throw new ConfigException("--auth-token is \"" + parts.getFirst()
                     + "\", must be simple or jwt");
         };
         return new AuthConfig(kind, Duration.ofSeconds(simpleTtlSeconds), bcryptCost);

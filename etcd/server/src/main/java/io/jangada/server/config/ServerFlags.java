@@ -85,7 +85,7 @@ public final class ServerFlags {
     private static String advertised(FlagValues flags, String name, String listening)
             throws ConfigException {
         String byDefault = flags.text(name);
-        ServerUrl first = ServerUrl.parseList("--" + listening, flags.text(listening)).get(0);
+        ServerUrl first = ServerUrl.parseList("--" + listening, flags.text(listening)).getFirst();
         boolean isEverywhere = !first.isSocket() && first.hostPort().host().equals("0.0.0.0");
         if (!flags.given().getOrDefault(name, "").isEmpty() || !isEverywhere) {
             return byDefault;

@@ -111,14 +111,14 @@ final class Administration {
                         + " from=" + caller);
         return switch (call.verb()) {
             case ADD_VOTER ->
-                changed(node.membership().addVoter(call.members().get(0), call.within()));
-            case ADD_LEARNER -> changed(node.membership().addLearner(call.members().get(0)));
+                changed(node.membership().addVoter(call.members().getFirst(), call.within()));
+            case ADD_LEARNER -> changed(node.membership().addLearner(call.members().getFirst()));
             case UPDATE ->
-                changed(node.membership().update(call.members().get(0), Bytes.EMPTY));
+                changed(node.membership().update(call.members().getFirst(), Bytes.EMPTY));
             case REMOVE -> changed(node.membership().remove(call.leaving()));
-            case MOVE -> changed(node.membership().move(call.leaving(), call.members().get(0),
+            case MOVE -> changed(node.membership().move(call.leaving(), call.members().getFirst(),
                     call.within()));
-            case TRANSFER -> transfer(node, call.members().get(0).id());
+            case TRANSFER -> transfer(node, call.members().getFirst().id());
             case SNAPSHOT -> node.takeSnapshot().thenApply(at -> done(AdminAnswers.encode(at)));
             case EXPORT -> export(node, call.name());
             case COMPARE -> node.compareMembers(call.within())

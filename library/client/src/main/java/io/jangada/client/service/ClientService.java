@@ -203,7 +203,7 @@ public final class ClientService implements AutoCloseable {
                                 + " this service listens on port 0. Set the client addresses with"
                                 + " ClientService.Builder.addresses");
             }
-            return new HostPort(member.addresses().get(0).host(), listen.port());
+            return new HostPort(member.addresses().getFirst().host(), listen.port());
         }
     }
 }

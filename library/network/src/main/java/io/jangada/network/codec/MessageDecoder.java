@@ -195,7 +195,7 @@ final class MessageDecoder {
             throw new MalformedMessageException("entries",
                     "a read index message must have 1 entry, but has " + entries.size());
         }
-        return entries.get(0).data();
+        return entries.getFirst().data();
     }
 
     private long requiredTerm() throws MalformedMessageException {

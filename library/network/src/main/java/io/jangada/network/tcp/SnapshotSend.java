@@ -70,7 +70,7 @@ final class SnapshotSend implements Dialer.Attempt, Conversation {
 
     /** Begins the transfer. Any thread. */
     void start(Dialer dialer, PeerAddress peer) {
-        HostPort first = peer.addresses().get(0);
+        HostPort first = peer.addresses().getFirst();
         loop.execute(() -> {
             var _ = dialer.dial(peer.id(), first, StreamKind.SNAPSHOT, loop,
                     new NextAddress(dialer, peer, 1));

@@ -34,7 +34,7 @@ public final class OwnCertificates {
     /** When the first of the certificates expires. */
     public Instant expiry() {
         return Stream.of(material.acceptor(), material.dialer())
-                .map(shown -> shown.chain().get(0).getNotAfter().toInstant())
+                .map(shown -> shown.chain().getFirst().getNotAfter().toInstant())
                 .min(Comparator.naturalOrder()).orElseThrow();
     }
 

@@ -89,7 +89,7 @@ record PathRules(TrustedPaths.Role role, Instant now) {
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(links), parameters);
         } catch (GeneralSecurityException | UnsupportedOperationException invalid) {
-            throw new CertificateException("the JDK refuses the path from " + name(links.get(0))
+            throw new CertificateException("the JDK refuses the path from " + name(links.getFirst())
                     + " to " + name(issuer) + ": " + invalid.getMessage(), invalid);
         }
     }

@@ -32,7 +32,7 @@ final class TlsFiles {
     static List<X509Certificate> certificates(Path file) throws TlsFileException {
         Parsed parsed = parse(file);
         if (!parsed.unnamed().isEmpty()) {
-            throw parsed.unnamed().get(0);
+            throw parsed.unnamed().getFirst();
         }
         return parsed.certificates();
     }
@@ -51,7 +51,7 @@ final class TlsFiles {
         if (parsed.certificates().isEmpty()) {
             throw parsed.unnamed().isEmpty()
                     ? new TlsFileException(file, "the file contains no certificate")
-                    : parsed.unnamed().get(0);
+                    : parsed.unnamed().getFirst();
         }
         logUnread(file, content.apparentCount("CERTIFICATE|PKCS7"),
                 parsed.certificates().size() + parsed.unnamed().size(), PemBlock.CERTIFICATE);

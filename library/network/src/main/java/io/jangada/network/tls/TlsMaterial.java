@@ -39,7 +39,7 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
             case PeerTrust.Anyone _ -> List.of();
         };
         List<KeyFiles> dialer = tls.options().dialerKeys();
-        return new TlsMaterial(acceptor, dialer.isEmpty() ? acceptor : shown(dialer.get(0)),
+        return new TlsMaterial(acceptor, dialer.isEmpty() ? acceptor : shown(dialer.getFirst()),
                 authorities, RevokedSerials.read(tls.options().revocationFiles()));
     }
 
@@ -64,14 +64,14 @@ record TlsMaterial(Shown acceptor, Shown dialer, List<X509Certificate> authoriti
     }
 
     X509Certificate certificate() {
-        return acceptor.chain().get(0);
+        return acceptor.chain().getFirst();
     }
 
     /** Reads the files. Throws if the key does not belong to the certificate. Blocks. */
     static Shown shown(KeyFiles files) throws TlsFileException {
         PrivateKey key = TlsFiles.key(files.keyFile());
         List<X509Certificate> chain = TlsFiles.certificates(files.certificateFile());
-        requirePair(key, chain.get(0), files);
+        requirePair(key, chain.getFirst(), files);
         return new Shown(key, chain);
     }
 

@@ -158,7 +158,7 @@ final class TrustedPaths {
                     || reason instanceof CertificateNotYetValidException) {
                 return reason;
             }
-            return new CertificateException(name(chain.get(0))
+            return new CertificateException(name(chain.getFirst())
                     + " is not signed by a trusted CA: "
                     + (reason == null
                             ? "the last issuer is " + chain.getLast().getIssuerX500Principal()

@@ -137,7 +137,7 @@ public final class MemoryStorage implements Storage {
         if (added.isEmpty() || added.getLast().index() < firstIndex()) {
             return;
         }
-        int compacted = (int) Math.max(0, firstIndex() - added.get(0).index());
+        int compacted = (int) Math.max(0, firstIndex() - added.getFirst().index());
         long from = added.get(compacted).index();
         Invariant.check(from <= lastIndex() + 1,
                 "an append at index %s would leave a gap in the log, which ends at index %s", from,

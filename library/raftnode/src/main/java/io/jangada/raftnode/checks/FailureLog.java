@@ -41,14 +41,14 @@ public record FailureLog(Group group, StateMachine<?> machine, @Nullable Command
         boolean hasSessions = machine instanceof SessionStateMachine<?>;
         if (batch.size() == 1 || machine instanceof MemoryStateMachine<?>
                 || (hasSessions && !machine.isPersistent())) {
-            return fields(batch.get(0)); // See OneByOne.
+            return fields(batch.getFirst()); // See OneByOne.
         }
         Optional<Command> current = batch.current();
         if (current.isPresent() && (hasSessions || machine instanceof StagedStateMachine<?>)) {
             return fields(current.get());
         }
         // Only its author knows whether another state machine applies each command as it reads it.
-        return fields(batch.get(0)) + " lastIndex=" + batch.getLast().index()
+        return fields(batch.getFirst()) + " lastIndex=" + batch.getLast().index()
                 + current.map(read -> " lastRead=" + read.id()).orElse("");
     }
 

@@ -150,7 +150,7 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
         return route.isEmpty()
                 ? CompletableFuture.supplyAsync(() -> ownHistory(group, generation).encode(),
                         fileWork)
-                : ask(route.get(0), number -> new PeerMessage.HistoryWanted(number, group,
+                : ask(route.getFirst(), number -> new PeerMessage.HistoryWanted(number, group,
                         generation, route.subList(1, route.size())));
     }
 

@@ -57,7 +57,7 @@ public record FailedExport(ExportTarget target, GroupData data, StateMachine<?> 
             entries.addAll(stored.read(first + entries.size(), PAGE_BYTES));
         }
         // Entries of an earlier term belong to a log that a snapshot has replaced.
-        boolean isReplaced = !entries.isEmpty() && entries.get(0).term() < base.last().term();
+        boolean isReplaced = !entries.isEmpty() && entries.getFirst().term() < base.last().term();
         return target.write(LogTail.after(base, isReplaced ? List.of() : entries), state,
                 data.closing()).summary(commit);
     }

@@ -34,8 +34,8 @@ final class LogListeners {
             listener.missedTo(ready.snapshot().index());
         }
         List<Entry> entries = ready.entries();
-        if (!entries.isEmpty() && entries.get(0).index() <= lastIndex) {
-            listener.truncatedTo(entries.get(0).index() - 1);
+        if (!entries.isEmpty() && entries.getFirst().index() <= lastIndex) {
+            listener.truncatedTo(entries.getFirst().index() - 1);
         }
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);

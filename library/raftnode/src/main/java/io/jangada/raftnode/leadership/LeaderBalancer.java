@@ -130,12 +130,12 @@ public final class LeaderBalancer {
         }
         List<TransferTarget> due = due(PlannedTransfer.Reason.BALANCE, nowNanos);
         int own = plan.leaderCount();
-        int surplus = balance.surplus(own, due.isEmpty() ? own : due.get(0).leaderCount(),
+        int surplus = balance.surplus(own, due.isEmpty() ? own : due.getFirst().leaderCount(),
                 plan.targets().stream().filter(target -> target.answers(nowNanos))
                         .map(TransferTarget::leaderCount).toList());
         return surplus == 0
                 ? null
-                : offer(due.get(0), PlannedTransfer.Reason.BALANCE, surplus, nowNanos);
+                : offer(due.getFirst(), PlannedTransfer.Reason.BALANCE, surplus, nowNanos);
     }
 
     /** The peers that may get an offer now, with the fewest leaders first. */

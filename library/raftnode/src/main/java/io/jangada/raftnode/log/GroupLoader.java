@@ -277,7 +277,7 @@ public final class GroupLoader {
     }
 
     private long term(long index) throws IOException {
-        return stored.read(index, 0).get(0).term();
+        return stored.read(index, 0).getFirst().term();
     }
 
     private AppliedState fromFile(AppliedState held) throws IOException {

@@ -362,7 +362,7 @@ public final class GroupLog implements GroupPart, WalClient {
         }
         if (eviction == null) {
             eviction = new Eviction(group, storage,
-                    done.applies().get(0).entries().get(0).index() - 1);
+                    done.applies().getFirst().entries().getFirst().index() - 1);
         }
         eviction.applied(done.index(), bytes);
         return compaction.applied(bytes, stateBytes);

@@ -141,15 +141,15 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         } catch (RuntimeException own) { // No group runs yet that would log the entry.
             own.addSuppressed(new IllegalStateException(
                     "the state machine failed to apply a batch of entries index="
-                            + batch.get(0).index() + " term="
-                            + batch.get(0).term() + " lastIndex=" + batch.getLast().index()));
+                            + batch.getFirst().index() + " term="
+                            + batch.getFirst().term() + " lastIndex=" + batch.getLast().index()));
             throw own;
         }
     }
 
     private static List<Command> firstBatch(List<Command> commands, GroupLimits limits) {
         int countMax = Math.min(commands.size(), limits.applyBatchCountMax());
-        long bytes = commands.get(0).data().size();
+        long bytes = commands.getFirst().data().size();
         int count = 1;
         while (count < countMax
                 && bytes + commands.get(count).data().size() <= limits.applyBatchBytesMax()) {

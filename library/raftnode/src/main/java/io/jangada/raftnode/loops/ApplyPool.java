@@ -52,7 +52,7 @@ public final class ApplyPool {
                 .mapToObj(
                         number -> loops.loop(threadCount == 1 ? name : name + "-" + number, failed))
                 .toList();
-        applies = threadCount == 1 ? threads.get(0) : new Workers(threads);
+        applies = threadCount == 1 ? threads.getFirst() : new Workers(threads);
         background = loops.background();
         restores = new Workers(Collections.nCopies(threadCount, background));
         progress = new ProgressMeter(threadCount);
@@ -103,14 +103,14 @@ public final class ApplyPool {
     /** See {@link EventLoop#dealtWith}. A pool of several threads ignores it, since the thread's next task may be of any group. */
     void dealtWith(int count) {
         if (threads.size() == 1) {
-            threads.get(0).dealtWith(count);
+            threads.getFirst().dealtWith(count);
         }
     }
 
     /** Runs {@code task} on one of the threads, after the last call of a state machine. All groups must have stopped. */
     public void whenDone(Runnable task) {
         CompletableFuture<?> _ = unfinished.close()
-                .thenRun(() -> threads.get(0).execute(task));
+                .thenRun(() -> threads.getFirst().execute(task));
     }
 
     /*

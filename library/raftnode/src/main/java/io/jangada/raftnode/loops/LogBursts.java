@@ -72,7 +72,7 @@ public final class LogBursts implements LogLevels {
         }
         LOGGER.log(kind.level(), "in more groups: " + kind.event() + " member="
                 + Long.toHexString(member) + " groups=" + groups.size() + " lowest="
-                + groups.get(0) + " highest=" + groups.getLast());
+                + groups.getFirst() + " highest=" + groups.getLast());
         return true;
     }
 

@@ -54,7 +54,7 @@ public final class Fence {
         public @Nullable Message ownPart(Message message) {
             if (message instanceof Message.Propose proposed && range != 0) {
                 List<Entry> entries = proposed.entries();
-                return entries.size() > 1 && entries.get(0).equals(stamp())
+                return entries.size() > 1 && entries.getFirst().equals(stamp())
                         ? new Message.Propose(proposed.from(), proposed.to(),
                                 entries.subList(1, entries.size()))
                         : null;

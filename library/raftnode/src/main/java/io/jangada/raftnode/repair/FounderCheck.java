@@ -76,7 +76,7 @@ public final class FounderCheck implements GroupPart {
                 ? Optional.of(
                         "waiting for the other initial members, which is normal while you re-create the group host"
                                 + " by host. If you are not doing that, "
-                                + explain(others.get(0)))
+                                + explain(others.getFirst()))
                 : Optional.empty();
     }
 

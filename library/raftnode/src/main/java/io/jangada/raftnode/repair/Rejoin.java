@@ -144,7 +144,7 @@ public final class Rejoin {
     }
 
     private void propose(ConfChange change) {
-        ConfChangeSingle step = change.changes().get(0);
+        ConfChangeSingle step = change.changes().getFirst();
         LOGGER.log(group.level(Level.INFO, "repairing a member that lost data"),
                 "repairing a member that lost data group={0,number,#} member={1} step={2}",
                 group.id(), Long.toHexString(step.nodeId()), step.type());

@@ -88,7 +88,7 @@ public record GuardedMachine<R>(StateMachine<R> machine,
     public AppliedState recover() throws IOException {
         List<AppliedState> recovered = new ArrayList<>(1);
         load(() -> recovered.add(machine.recover()));
-        return recovered.get(0);
+        return recovered.getFirst();
     }
 
     @Override
@@ -104,7 +104,7 @@ public record GuardedMachine<R>(StateMachine<R> machine,
             }
             List<R> results = machine.apply(batch);
             if (sessions == Sessions.NONE && !results.isEmpty()
-                    && results.get(0) instanceof SessionAnswer) {
+                    && results.getFirst() instanceof SessionAnswer) {
                 throw SessionSearch.hidden(); // The wrapper calls them on another thread.
             }
             return results;

@@ -54,10 +54,10 @@ public record SessionUse(Disk disk, Path directory, long group) {
         }
         List<Entry> commands = firstCommands(stored, skipped);
         if (Generations.isPastStart(mark) || commands.isEmpty()
-                || !Stamp.isStamp(Envelope.proposer(commands.get(0).data()))) {
+                || !Stamp.isStamp(Envelope.proposer(commands.getFirst().data()))) {
             checkUnstamped(program.form(), machine, commands);
-        } else if (commands.get(0).index() <= stored.hardState().commit()) {
-            agreement.check(commands.get(0));
+        } else if (commands.getFirst().index() <= stored.hardState().commit()) {
+            agreement.check(commands.getFirst());
         }
         return agreement;
     }

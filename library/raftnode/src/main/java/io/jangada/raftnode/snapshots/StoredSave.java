@@ -73,7 +73,7 @@ record StoredSave(SharedSet set, FileTree tree, Manifest manifest, Bytes encoded
     /** Throws if the manifest or the sessions are gone, which no listing has. */
     void checkOwnFiles() throws IOException {
         for (Path file : List.of(FileSets.manifestOf(set.directory()),
-                tree.path(tree.items().get(0).name()))) {
+                tree.path(tree.items().getFirst().name()))) {
             if (!file.equals(tree.state()) && !tree.disk().exists(file)) {
                 throw new NoSuchFileException(file.toString());
             }

@@ -293,14 +293,14 @@ public final class GroupStorage implements Storage {
     }
 
     private void outline(List<Entry> added) {
-        long from = Math.max(added.get(0).index(), firstIndex);
+        long from = Math.max(added.getFirst().index(), firstIndex);
         if (from <= lastIndex()) {
             terms.tailMap(from, true).clear();
             confChanges.tailSet(from, true).clear();
             sizes.truncate(from);
             lastTerm = terms.lastEntry().getValue();
         }
-        for (int i = (int) (from - added.get(0).index()); i < added.size(); i++) {
+        for (int i = (int) (from - added.getFirst().index()); i < added.size(); i++) {
             Entry entry = added.get(i);
             if (entry.term() != lastTerm) {
                 lastTerm = entry.term();

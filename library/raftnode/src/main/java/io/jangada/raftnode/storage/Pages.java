@@ -63,7 +63,7 @@ public final class Pages {
             loaded.remove(0);
         }
         if (!wanted.isEmpty()) {
-            reader.accept(wanted.get(0));
+            reader.accept(wanted.getFirst());
         }
     }
 
@@ -74,11 +74,11 @@ public final class Pages {
             throw new InvariantViolation(
                     "entry " + from + " was requested before it was read back from the WAL");
         }
-        long first = page.get(0).index();
+        long first = page.getFirst().index();
         List<Entry> taken = EntrySlices.slice(page, (int) (from - first),
                 (int) Math.min(page.size(), to - first), bytesMax);
         if (taken.getLast().index() == page.getLast().index()) {
-            loaded.removeIf(one -> one.get(0).index() == first);
+            loaded.removeIf(one -> one.getFirst().index() == first);
         }
         return taken;
     }
@@ -90,7 +90,7 @@ public final class Pages {
 
     private @Nullable List<Entry> page(long index) {
         for (List<Entry> page : loaded) {
-            if (page.get(0).index() <= index && index <= page.getLast().index()) {
+            if (page.getFirst().index() <= index && index <= page.getLast().index()) {
                 return page;
             }
         }

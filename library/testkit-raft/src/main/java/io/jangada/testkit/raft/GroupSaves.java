@@ -52,7 +52,7 @@ final class GroupSaves {
 
     /** Whether a state at {@code index} has applied a command. */
     boolean hasDataAt(long index) {
-        return !commands.isEmpty() && commands.get(0).index() <= index;
+        return !commands.isEmpty() && commands.getFirst().index() <= index;
     }
 
     void loading(DirectoryProbe state) {

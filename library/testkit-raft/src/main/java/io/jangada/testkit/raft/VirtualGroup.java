@@ -137,7 +137,7 @@ final class VirtualGroup<R, S> {
     void check(boolean isLast) {
         try {
             if (!mistakes.isEmpty()) {
-                throw mistakes.get(0);
+                throw mistakes.getFirst();
             }
             if (checksSaves) {
                 running.values().forEach(member -> member.saves().maybeSave());

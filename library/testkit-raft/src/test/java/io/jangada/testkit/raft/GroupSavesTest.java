@@ -256,7 +256,7 @@ class GroupSavesTest {
         try (var cluster = RaftCluster.<Long, Sum>start(3, 1, () -> {
             assertThat(counters.stream().skip(3)).allMatch(counter -> counter.sum == 20);
             counters.add(new Sum());
-            return counters.get(counters.size() - 1);
+            return counters.getLast();
         }, DirectoryStateMachine::new)) {
             IntStream.range(0, 20).forEach(_ -> cluster.propose(Bytes.utf8("count")));
             cluster.runFor(Duration.ofSeconds(1));

@@ -32,7 +32,7 @@ public final class EventLog {
 
     /** Removes the last revision and returns its events. */
     public List<Event> removeLast() {
-        return events.remove(events.size() - 1);
+        return events.removeLast();
     }
 
     /**

@@ -97,7 +97,7 @@ final class Search<S, I, O> {
                     return new LinearResult(Answer.ILLEGAL, ids(longest));
                 }
                 int call = order.remove(/* index */ order.size() - 1);
-                state = states.remove(states.size() - 1);
+                state = states.removeLast();
                 unlift(call);
                 entry = next[callEntry(call)];
             }

@@ -38,7 +38,7 @@ public final class StoreModel implements Model<StoreModel.State, Request, Respon
             this.keys = keys;
             this.past = past;
             hash = 31 * (31 * Long.hashCode(revision) + keys.hashCode())
-                    + (past.isEmpty() ? 0 : past.get(past.size() - 1).hash);
+                    + (past.isEmpty() ? 0 : past.getLast().hash);
         }
 
         @Override

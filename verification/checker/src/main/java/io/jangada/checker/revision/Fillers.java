@@ -141,7 +141,7 @@ final class Fillers {
                     revision);
         }
         return claimed(ViolationKind.EARLY_LEASE_EXPIRY, "revision " + revision
-                + " looks like the expiry of lease " + found.early().get(0)
+                + " looks like the expiry of lease " + found.early().getFirst()
                 + ", whose TTL had not elapsed yet", revision);
     }
 
@@ -192,7 +192,7 @@ final class Fillers {
         if (deleted.isEmpty()) {
             return keys.leases();
         }
-        long lease = keys.get(deleted.get(0)).lease();
+        long lease = keys.get(deleted.getFirst()).lease();
         return lease == 0 ? List.of() : List.of(lease);
     }
 

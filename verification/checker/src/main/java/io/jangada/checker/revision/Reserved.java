@@ -32,7 +32,7 @@ final class Reserved {
         evidence.forEachVersion((revision, version) -> {
             List<Operation> able = writers.getOrDefault(mark(version), List.of());
             if (able.size() == 1) {
-                revisions.put(able.get(0), revision);
+                revisions.put(able.getFirst(), revision);
             }
         });
     }

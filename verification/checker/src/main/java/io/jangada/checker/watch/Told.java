@@ -32,9 +32,9 @@ public record Told(Watch watch, long firstRevision, long lastRevision) {
                 }
                 case WatchResponse.Events told -> {
                     if (first == 0) {
-                        first = told.events().get(0).revision();
+                        first = told.events().getFirst().revision();
                     }
-                    last = Math.max(last, told.events().get(told.events().size() - 1).revision());
+                    last = Math.max(last, told.events().getLast().revision());
                 }
                 case WatchResponse.Progress progress -> last = Math.max(last, progress.revision());
                 case WatchResponse.Compacted _ -> {

@@ -84,9 +84,9 @@ public final class WatchChecker {
             }
             from = to;
         }
-        if (response.revision() < events.get(events.size() - 1).revision()) {
+        if (response.revision() < events.getLast().revision()) {
             return violated(ViolationKind.WATCH_WRONG_EVENT, "received events of revision "
-                    + events.get(events.size() - 1).revision()
+                    + events.getLast().revision()
                     + " in a response whose header has the lower revision "
                     + response.revision());
         }
@@ -129,7 +129,7 @@ public final class WatchChecker {
                     "received " + events + " after a progress notification for revision "
                             + progressRevision);
         }
-        return told.contains(events.get(0))
+        return told.contains(events.getFirst())
                 ? violated(ViolationKind.WATCH_DUPLICATE, "received duplicate events: " + events)
                 : violated(ViolationKind.WATCH_ORDER, "received revision " + revision
                         + " out of order, when the next revision had to be at least "

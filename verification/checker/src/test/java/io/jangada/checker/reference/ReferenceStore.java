@@ -141,7 +141,7 @@ final class ReferenceStore {
 
     private void end() {
         if (pending.isEmpty()) {
-            now = states.get(states.size() - 1);
+            now = states.getLast();
         } else {
             states.add(now);
             changes.add(pending);

@@ -67,7 +67,7 @@ final class Requests {
         Bytes key = key();
         return switch (random.nextInt(4)) {
             case 0 -> KeyRange.all();
-            case 1 -> new KeyRange(key, scenario.keyList().get(scenario.keyList().size() - 1));
+            case 1 -> new KeyRange(key, scenario.keyList().getLast());
             default -> KeyRange.of(key);
         };
     }

@@ -66,7 +66,7 @@ final class RequestNeeds {
             case ProclaimRequest proclaim -> leads(proclaim.getLeader());
             case ResignRequest resign -> leads(resign.getLeader());
             case LeaderRequest leader -> keys(List.of(KvNeeds.allOf(prefix(leader.getName()))
-                    .get(0)));
+                    .getFirst()));
             default -> ROOT;
         };
     }
@@ -119,7 +119,7 @@ final class RequestNeeds {
      * entry with that key is applied. */
     private static Need turn(ByteString name, long lease) {
         ByteString prefix = prefix(name);
-        List<KeyAccess> all = new ArrayList<>(List.of(KvNeeds.allOf(prefix).get(0)));
+        List<KeyAccess> all = new ArrayList<>(List.of(KvNeeds.allOf(prefix).getFirst()));
         if (lease != 0) {
             all.add(KvNeeds.write(
                     prefix.concat(ByteString.copyFromUtf8(Long.toHexString(lease))),

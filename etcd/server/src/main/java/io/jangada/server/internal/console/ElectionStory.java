@@ -60,7 +60,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 }
             }
             steps.add(step(step, winner, names,
-                    OptionalLong.of(step.nanos() - campaign.get(0).nanos())));
+                    OptionalLong.of(step.nanos() - campaign.getFirst().nanos())));
         }
         steps.addAll(unheard);
         int end = steps.size()
@@ -84,7 +84,7 @@ record ElectionStory(long winner, long term, Map<Long, List<ElectionStep>> recor
                 campaign.add(step);
             }
         }
-        all.subList(0, all.indexOf(campaign.get(0))).reversed().stream()
+        all.subList(0, all.indexOf(campaign.getFirst())).reversed().stream()
                 .filter(step -> REASONS.contains(step.kind()) || step.kind() == Kind.FOLLOWS
                         || step.kind() == Kind.LEADER)
                 .findFirst().filter(step -> REASONS.contains(step.kind()))

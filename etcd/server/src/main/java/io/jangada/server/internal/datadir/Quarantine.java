@@ -163,8 +163,8 @@ public final class Quarantine implements RebuildSteps {
                         + " is damaged, and so is its copy (the .copy file next to it). The member needs this file"
                         + " to know whether it was rebuilding its data when it stopped: see docs/server/troubleshooting.md"));
         List<String> lines = text.lines().toList();
-        step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.get(0))).findAny()
-                .orElseThrow(() -> new IOException(file.path() + " contains \"" + lines.get(0)
+        step = Stream.of(Step.values()).filter(one -> one.line.equals(lines.getFirst())).findAny()
+                .orElseThrow(() -> new IOException(file.path() + " contains \"" + lines.getFirst()
                         + "\", which this release does not recognize: start the version that wrote it"));
         peerUrls = lines.stream().skip(1).map(line -> line.split(" ", 2))
                 .collect(Collectors.toUnmodifiableMap(parts -> Long.parseUnsignedLong(parts[0], 16),

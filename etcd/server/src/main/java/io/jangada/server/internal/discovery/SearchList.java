@@ -38,7 +38,7 @@ record SearchList(List<String> domains, int dots) {
         for (String line : lines) {
             List<String> words = List.of(line.strip().split("\\s+", -1));
             List<String> rest = words.subList(1, words.size());
-            switch (words.get(0)) {
+            switch (words.getFirst()) {
                 case "search", "domain" -> domains = rest;
                 case "options" -> dots = rest.stream().filter(one -> one.matches("ndots:\\d{1,9}"))
                         .mapToInt(one -> Math.min(DOTS_MAX, Integer.parseInt(one.substring(6))))

@@ -79,7 +79,7 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
         if (!setAside.isEmpty()) {
             found.add(Finding.warning(Check.DATA, name
                     + " has set aside corrupt or outdated data: "
-                    + setAside.get(0)
+                    + setAside.getFirst()
                     + (setAside.size() == 1 ? "" : " and " + (setAside.size() - 1) + " more"),
                     "See the member's log for the reason, and check the disk. Once the member votes again and you"
                             + " have confirmed that no writes are missing, delete *.corrupt and *.damaged."));

@@ -33,7 +33,7 @@ record LoadFacts(List<Load.OfLane> slowLanes, List<Lane> refusingLanes, boolean 
                     name + " refused requests in the last minute: " + String.join("; ", causes),
                     "Find the client with jangada top --sort=refused. " + (refusingLanes.isEmpty()
                             ? "Throttle that client, or raise the rate limit."
-                            : remedy(refusingLanes.get(0))));
+                            : remedy(refusingLanes.getFirst())));
             found.add(mostRefused.map(client -> refused.withClient("most refusals went to", client))
                     .orElse(refused));
         }

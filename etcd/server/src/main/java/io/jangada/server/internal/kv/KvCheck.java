@@ -59,7 +59,7 @@ public final class KvCheck {
     }
 
     private static void checkWrites(List<RequestOp> ops) {
-        if (ops.size() > 1 || (ops.size() == 1 && ops.get(0).hasRequestTxn())) {
+        if (ops.size() > 1 || (ops.size() == 1 && ops.getFirst().hasRequestTxn())) {
             written(ops);
         }
     }

@@ -59,7 +59,7 @@ final class ProcessMetrics {
     private static OptionalDouble traffic(String name) {
         List<String[]> found = lines(TRAFFIC).stream().filter(line -> line.startsWith("IpExt:"))
                 .map(line -> line.split(" ", -1)).toList();
-        int at = found.size() == 2 ? Arrays.asList(found.get(0)).indexOf(name) : -1;
+        int at = found.size() == 2 ? Arrays.asList(found.getFirst()).indexOf(name) : -1;
         return at < 0 || at >= found.getLast().length
                 ? OptionalDouble.empty()
                 : OptionalDouble.of(Double.parseDouble(found.getLast()[at]));

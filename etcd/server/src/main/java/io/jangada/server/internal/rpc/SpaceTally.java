@@ -72,8 +72,8 @@ final class SpaceTally {
 
     /* That "/registry/" has nearly everything is no news. But twenty of its million equal parts would tell even less. */
     private boolean tellsMore(Ranking lower, Ranking upper) {
-        return bytes() > 0 && upper.largest().get(0).getBytes() >= NEARLY_ALL * bytes()
-                && lower.largest().get(0).getIsPrefix()
+        return bytes() > 0 && upper.largest().getFirst().getBytes() >= NEARLY_ALL * bytes()
+                && lower.largest().getFirst().getIsPrefix()
                 && lower.rest().getBytes() < bytes() / 2;
     }
 }

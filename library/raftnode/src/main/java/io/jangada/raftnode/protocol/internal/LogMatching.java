@@ -58,6 +58,6 @@ public final class LogMatching {
     private static long term(StoredGroup log, long index) throws IOException {
         return index == log.mark().index()
                 ? log.mark().id().term()
-                : log.read(index, 0).get(0).term();
+                : log.read(index, 0).getFirst().term();
     }
 }

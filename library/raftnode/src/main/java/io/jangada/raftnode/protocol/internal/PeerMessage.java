@@ -179,7 +179,7 @@ public sealed interface PeerMessage {
                         "malformed data: expected the addresses of one member, but got those of "
                                 + members.size() + " members");
             }
-            return members.get(0).addresses();
+            return members.getFirst().addresses();
         }
     }
 

@@ -34,7 +34,7 @@ public record ReadySummary(long number, long nanos, Span entries, Span committed
         public static Span of(List<Entry> entries) {
             return entries.isEmpty()
                     ? EMPTY
-                    : new Span(entries.get(0).index(), entries.getLast().index());
+                    : new Span(entries.getFirst().index(), entries.getLast().index());
         }
     }
 }

@@ -67,7 +67,7 @@ public record ChecksEndpoint(String name, Supplier<Optional<LocalMember>> member
     /* A path for a single check ignores exclude: otherwise, no check would be left. */
     private List<MemberCheck> asked(HttpExchange exchange) {
         List<String> excluded = exchange.parameter("exclude");
-        boolean isSingle = exchange.path().endsWith("/" + checks.get(0).label());
+        boolean isSingle = exchange.path().endsWith("/" + checks.getFirst().label());
         if (excluded.isEmpty() || isSingle) {
             return checks;
         }

@@ -35,7 +35,7 @@ public record ConsoleUsers(boolean isOn, ConsoleMode mode) {
     /** The methods that the page calls if it only reads. */
     private static final Set<String> READS = Stream.concat(Stream.of("space"),
             MethodTable.all().stream().filter(method -> method.is(ApiMethod.Trait.CONSOLE))
-                    .map(method -> method.jsonPaths().get(0)))
+                    .map(method -> method.jsonPaths().getFirst()))
             .collect(Collectors.toUnmodifiableSet());
 
     /** The user for a call of {@code method}. If the console may not edit, the certificate counts only for methods that read. */
