@@ -36,12 +36,17 @@ final class ApiChanges {
     record Break(String name, String change) {
         private static final Pattern BREAKING = Pattern
                 .compile("(?ms)^### Breaking.*?(?=^#{2,3} |\\z)");
+        private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|[^|]*");
 
-        /** Whether a section "Breaking" of {@code changelog} has the name in a code span. Parameters may follow the name. */
+        /**
+         * Whether a table under "Breaking" in {@code changelog} has the name in a code span of its first column. Parameters may follow the
+         * name. Other text does not count, because it also names what stays, and what to use instead.
+         */
         boolean isAnnouncedIn(String changelog) {
             return BREAKING.matcher(changelog).results()
-                    .anyMatch(section -> section.group().contains("`" + name + "`")
-                            || section.group().contains("`" + name + "("));
+                    .flatMap(section -> FIRST_CELL.matcher(section.group()).results())
+                    .anyMatch(cell -> cell.group().contains("`" + name + "`")
+                            || cell.group().contains("`" + name + "("));
         }
     }
 

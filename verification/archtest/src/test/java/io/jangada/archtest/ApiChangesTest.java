@@ -76,12 +76,15 @@ class ApiChangesTest {
     void onlyItsOwnNameUnderBreakingAnnouncesABreak() {
         String changelog = """
                 ### Breaking
-                - `Api.gone(int)`, `new Api` and `Api.goneToo` are gone.
+                - `Api` stays.
+                | removed or changed | step |
+                | `Api.gone(int)`, `new Api`, `Api.goneToo` | Call `Api.kept`. |
                 ### Fixes
-                - `Api.fixed` is faster.
+                | `Api.fixed` | It is faster. |
                 """;
 
-        assertThat(List.of("Api", "Api.gone", "new Api", "Api.goneToo", "Api.go", "Api.fixed"))
+        assertThat(List.of("Api", "Api.gone", "new Api", "Api.goneToo", "Api.go", "Api.fixed",
+                "Api.kept"))
                 .filteredOn(name -> new Break(name, "gone").isAnnouncedIn(changelog))
                 .containsExactly("Api.gone", "new Api", "Api.goneToo");
     }

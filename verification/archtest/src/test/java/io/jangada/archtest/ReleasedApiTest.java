@@ -28,7 +28,7 @@ class ReleasedApiTest {
         assertThat(api).hasSizeGreaterThan(300);
         assertThat(new ApiChanges(api).between(jars, Jars.present(directory)))
                 .filteredOn(broken -> !broken.isAnnouncedIn(changes))
-                .as("undo each break, or put its name in a code span under \"Breaking\" in CHANGELOG.md")
+                .as("undo each break, or add its name and its step to the table under \"Breaking\" in CHANGELOG.md")
                 .isEmpty();
     }
 
