@@ -68,6 +68,7 @@
                     <artifactItem><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.10.1</version></artifactItem>
                     <artifactItem><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>1.33</version></artifactItem>
                     <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>1.1.0</version></artifactItem>
+                    <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.3.1</version></artifactItem>
                   </artifactItems>
                 </configuration>
               </execution>

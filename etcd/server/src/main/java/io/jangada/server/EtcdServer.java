@@ -9,6 +9,7 @@ import io.jangada.server.internal.lifecycle.AssembledMember;
 import io.jangada.server.internal.lifecycle.RealPlatform;
 import io.jangada.server.internal.lifecycle.StopExceptions;
 import io.jangada.server.internal.member.LocalMember;
+import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.internal.trace.Sampler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,8 +25,12 @@ public final class EtcdServer implements AutoCloseable {
     private EtcdServer(ServerConfig config, ServerOptions options, UnaryOperator<Network> wires,
             Sampler sampler) throws StartException {
         Libraries.check();
-        running = new AssembledMember(config, options, new RealPlatform(config, wires),
-                new StopExceptions(RebuildNeededException::new, DiskFailedException::of));
+        try {
+            running = new AssembledMember(config, options, new RealPlatform(config, wires),
+                    new StopExceptions(RebuildNeededException::new, DiskFailedException::of));
+        } catch (LinkageError mixedJars) {
+            throw StartErrors.because(mixedJars);
+        }
         running.start(sampler);
     }
 

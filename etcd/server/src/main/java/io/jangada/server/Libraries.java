@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.jangada.network.internal.JarCheck;
 import io.jangada.server.internal.text.StartErrors;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -18,6 +19,9 @@ import org.yaml.snakeyaml.LoaderOptions;
  * the test kit's {@code OldJarsTest} checks that, and docs/library/versions.md lists the versions. Any thread.
  */
 final class Libraries {
+    private static final String PROMETHEUS = "Prometheus client 1.3.6";
+    private static final String PROMETHEUS_BOM = "io.prometheus:prometheus-metrics-bom";
+
     private Libraries() {}
 
     /** Refuses a jar that is missing or too old. Call this before the disk changes, and before any thread starts. */
@@ -31,8 +35,8 @@ final class Libraries {
             require(Logger.class, "atWarn", "SLF4J 2.0.0", "org.slf4j:slf4j-api");
             require(GsonBuilder.class, "setStrictness", "Gson 2.11.0", "com.google.code.gson:gson");
             require(LoaderOptions.class, "setTagInspector", "SnakeYAML 2.0", "org.yaml:snakeyaml");
-            require(CounterDataPoint.class, "get", "Prometheus client 1.3.6",
-                    "io.prometheus:prometheus-metrics-bom");
+            require(CounterDataPoint.class, "get", PROMETHEUS, PROMETHEUS_BOM);
+            require(PrometheusRegistry.class, "clear", PROMETHEUS, PROMETHEUS_BOM);
         } catch (IllegalStateException | LinkageError unusable) {
             throw StartErrors.because(unusable);
         }

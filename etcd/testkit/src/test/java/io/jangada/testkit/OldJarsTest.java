@@ -65,7 +65,8 @@ class OldJarsTest {
         "grpc-stub-1.73.0.jar, gRPC, 1.74.0", "protobuf-java-3.24.4.jar, protobuf, 3.25.0",
         "rocksdbjni-8.8.1-linux64.jar, RocksDB, 9.4.0", "slf4j-api-1.7.36.jar, SLF4J, 2.0.0",
         "gson-2.10.1.jar, Gson, 2.11.0", "snakeyaml-1.33.jar, SnakeYAML, 2.0",
-        "prometheus-metrics-core-1.1.0.jar, Prometheus client, 1.3.6"})
+        "prometheus-metrics-core-1.1.0.jar, Prometheus client, 1.3.6",
+        "prometheus-metrics-model-1.3.1.jar, Prometheus client, 1.3.6"})
     void jarThatIsTooOldIsRefusedByName(String jar, String library, String needed)
             throws Exception {
         try (URLClassLoader loader = loader(classPathWith(List.of(TOO_OLD.resolve(jar))))) {
@@ -80,6 +81,17 @@ class OldJarsTest {
                         && file.toString().contains("-" + needed));
         assertThat(Path.of("../../docs/library/versions.md")).content()
                 .contains("| " + library + " | " + needed + " |");
+    }
+
+    /* Each of these jars is new enough, but they do not work with the rest of Netty. */
+    @Test
+    void jarsOfTwoNettyVersionsAreRefusedAtTheStart() throws Exception {
+        List<Path> mixed = files(OLDEST).stream()
+                .filter(jar -> artifact(jar).matches("netty-(handler|common)")).toList();
+        try (URLClassLoader loader = loader(classPathWith(mixed))) {
+            loader.loadClass(Refusals.class.getName()).getMethod("ofMixedJars", Path.class)
+                    .invoke(null, folder);
+        }
     }
 
     /* The member itself works with this Netty. Only gRPC's client, which discovery uses, needs a newer one. */
@@ -154,6 +166,13 @@ class OldJarsTest {
                 assertThatExceptionOfType(StartException.class).isThrownBy(entry)
                         .withMessageContainingAll(jar + " is too old", remedy);
             }
+        }
+
+        public static void ofMixedJars(Path directory) throws Exception {
+            ServerConfig config = config(directory);
+            assertThatExceptionOfType(StartException.class)
+                    .isThrownBy(() -> EtcdServer.start(config).close())
+                    .withMessageContainingAll("missing or too old", "io.netty.");
         }
 
         public static void ofDiscovery(Path directory, int registryPort) throws Exception {
