@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Prometheus finds no member of {{ or $labels.job \"any cluster\" }}. Check the pods, and the job's targets."
-      # Each member judges itself. The rules below these two also work for members of earlier releases, which do not.
+      # These two rules report what each member finds out about itself.
       - alert: JangadaHealthProblem
         expr: jangada_server_health{job=~".*jangada.*"} == 2
         for: 1m

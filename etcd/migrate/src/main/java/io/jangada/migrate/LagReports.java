@@ -38,7 +38,7 @@ final class LagReports {
     }
 
     /*
-     * The report repeats the standby's own proof of its history, because members of earlier releases know no other step that stores a time.
+     * The report repeats the standby's own proof of its history, because no other step stores a time.
      * A switch deletes that proof. Both calls share one deadline, so a command that was suspended between them cannot bring it back.
      */
     private void report(long timeMillis) {

@@ -15,7 +15,7 @@ import java.util.Map;
  * The timeline of a request: a line for each step, with the microseconds since the member received the request.
  *
  * @param trace of the request
- * @param error empty if the request succeeded, or if a member of an earlier release answered it
+ * @param error empty if the request succeeded
  */
 public record TraceAnswer(Trace trace, String error) implements Answer {
     private static final double NANOS_PER_MICRO = 1_000;

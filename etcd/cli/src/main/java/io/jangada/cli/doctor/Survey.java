@@ -35,7 +35,7 @@ public record Survey(List<Seen> answers, Map<String, Silent> silent, List<Member
      * @param endpoint where
      * @param status its answer
      * @param ahead by at least so much its clock is ahead of this machine's, or behind if negative; empty for etcd, which does not tell
-     * @param report its judgement of itself; empty for etcd and earlier releases, which have none
+     * @param report its judgement of itself; empty for etcd, which has none
      */
     public record Seen(String endpoint, StatusResponse status, Optional<Duration> ahead,
             Optional<Report> report) {

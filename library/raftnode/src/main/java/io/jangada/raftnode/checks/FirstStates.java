@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * may have spread the wrong state. Belongs to the node loop, unless a method says otherwise.
  */
 public final class FirstStates implements GroupPart {
-    /** Stands for the first state in a {@link PeerMessage.ChecksumWanted}. Earlier releases respond without a checksum. */
+    /** Stands for the first state in a {@link PeerMessage.ChecksumWanted}. */
     public static final long INDEX = 0;
     private static final Logger LOGGER = System.getLogger(FirstStates.class.getName());
     private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -61,7 +61,7 @@ public final class LateProposals {
         }
     }
 
-    /* Only the response's arrival matters. Released hosts answer this request too, and it changes nothing. */
+    /* Only the response's arrival matters. The request changes nothing. */
     private Collection<CompletableFuture<AskResult>> ping(List<Leaving> nodes) {
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
         for (Leaving node : nodes) {

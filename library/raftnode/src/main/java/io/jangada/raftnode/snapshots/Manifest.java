@@ -27,13 +27,12 @@ import java.util.zip.CRC32C;
  *
  * <p>The offer of the transfer has a marker: {@code files 1} for a set of files, {@code files 2} for a tree, and {@code files 3} for a tree
  * with hard links, whose linked content is sent only once. A receiver that knows the marker skips the unused byte, and asks for offset 1.
- * If it asks for offset 0, the sender aborts, and offers a plain stream. Release 0.5.0 does not know {@code files 3}.
+ * If it asks for offset 0, the sender aborts, and offers a plain stream.
  *
  * <p>The encoding has its own size, a CRC-32C of the rest, the version, and the components in their order.
  *
  * <p>A tree may have two more parts. The first has the count of its
- * hard links, and the positions of each link and its original in the list. The second is a bit set of the positions in {@code closed}. Release
- * 0.5.0 ignores both, and reads each name as a file.
+ * hard links, and the positions of each link and its original in the list. The second is a bit set of the positions in {@code closed}.
  *
  * @param files in the order of their names
  * @param isTree whether the files are a {@link FileTree}, which has its own version
@@ -46,11 +45,11 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
     static final Bytes OFFERED = Bytes.utf8("files 1");
     /** The same for a tree. */
     static final Bytes TREE_OFFERED = Bytes.utf8("files 2");
-    /** The same for a tree with hard links, whose content the transfer has only once. Release 0.5.0 asks for a stream instead. */
+    /** The same for a tree with hard links, whose content the transfer has only once. */
     static final Bytes LINKS_OFFERED = Bytes.utf8("files 3");
     /**
-     * A receiver that takes files asks for the content after this position. Any other receiver asks for position 0, also one of an earlier
-     * release. So the sender learns that it must send a stream, before it has sent a byte.
+     * A receiver that takes files asks for the content after this position. Any other receiver asks for position 0. So the sender learns
+     * that it must send a stream, before it has sent a byte.
      */
     static final int PROBE_BYTES = 1;
     static final int FILES_MAX = 1 << 16;

@@ -112,7 +112,7 @@ final class StandbyApplier {
             }
             case SOURCE_MEMBERS -> {
                 require(rules.hasSourceMembers(),
-                        "a member runs an earlier release that cannot store the source's member list: upgrade all members");
+                        "the cluster version is too old to store the source's member list: start or remove each member that is down");
                 record.setSourceMembers(change.getSourceMembers());
             }
             case STEP_NOT_SET -> throw new Refusal(

@@ -51,7 +51,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
      * @param source the ID of the cluster that it follows as a standby; otherwise 0
      */
     public record Lineage(Origin origin, long source) {
-        /** In a report of 0.5.0 or earlier, or for a caller without a user. It contradicts no origin. */
+        /** For a caller without a user. It contradicts no origin. */
         public static final Lineage UNKNOWN = new Lineage(Origin.UNDECIDED, 0);
     }
 

@@ -52,7 +52,7 @@ record RequestAdmission(long ownBytes) {
                         .map(smallest -> Long.toHexString(smallest.getID())).orElse("none"),
                 version,
                 "split the request, increase the heap of the member with the least memory (smallest-member), or"
-                        + " finish any rolling upgrade");
+                        + " start each member that has been down since an upgrade");
     }
 
     long bytesMax(ReadView view) {

@@ -74,7 +74,7 @@ import java.util.function.Consumer;
  *   <li>A deposed leader fails step 2 or 4. Its revocations of expired leases take effect only in its own term, so it cannot
  *       revoke a lease that its successor has renewed.
  *   <li>Revoking a lease with very many keys takes several entries. The first one marks the lease in the store, and every leader
- *       treats a marked lease as expired. Older releases do not know these marks: ADR 34 lists the exceptions.
+ *       treats a marked lease as expired. ADR 34 lists the exceptions.
  * </ul>
  *
  * <h2>Limits</h2>
