@@ -20,8 +20,10 @@ import java.util.Optional;
  * @param tracer makes the child spans
  * @param span of the whole call
  * @param begun the start of {@code span}
+ * @param conventions choose the names of the attributes
  */
-record CallSpan(Tracer tracer, Span span, Instant begun) implements Sampler.Sample {
+record CallSpan(Tracer tracer, Span span, Instant begun,
+        RpcConventions conventions) implements Sampler.Sample {
 
     /** The time between two steps of the member that serves the call. */
     private record Stage(String name, String from, String to) {}
@@ -38,7 +40,7 @@ record CallSpan(Tracer tracer, Span span, Instant begun) implements Sampler.Samp
 
     @Override
     public void ended(Status status, Trace timeline) {
-        RpcConventions.end(span, status);
+        conventions.end(span, status);
         span.setAttribute("jangada.request", timeline.content());
         for (Trace.Step step : timeline.steps()) {
             span.addEvent(step.name(), Attributes.builder().put("jangada.member", step.member())

@@ -78,7 +78,7 @@ public final class Collector implements Sampler, AutoCloseable {
             return Optional.empty();
         }
         conventions.name(span, method);
-        return Optional.of(new CallSpan(tracer, span, begun));
+        return Optional.of(new CallSpan(tracer, span, begun, conventions));
     }
 
     /** Sends the spans that still wait, for at most a second. */

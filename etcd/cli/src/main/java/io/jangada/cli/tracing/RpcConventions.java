@@ -40,14 +40,16 @@ enum RpcConventions {
         }
     }
 
-    static void end(Span span, Status status) {
+    void end(Span span, Status status) {
         Status.Code code = status.getCode();
         span.setAttribute("rpc.response.status_code", code.name());
         if (ERRORS.contains(code)) {
             span.setAttribute("error.type", code.name()).setStatus(StatusCode.ERROR,
                     Objects.requireNonNullElse(status.getDescription(), ""));
         }
-        // Deprecated; queries for earlier releases use them.
-        span.setAttribute("rpc.system", "grpc").setAttribute("rpc.grpc.status_code", code.value());
+        if (this != CURRENT) {
+            span.setAttribute("rpc.system", "grpc").setAttribute("rpc.grpc.status_code",
+                    code.value());
+        }
     }
 }

@@ -112,14 +112,13 @@ class CollectorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "''            | rpc.method=etcdserverpb.KV/Put rpc.system.name=grpc",
-        "http, rpc/old | rpc.method=Put rpc.service=etcdserverpb.KV",
-        "rpc/dup       | rpc.method=etcdserverpb.KV/Put rpc.system.name=grpc rpc.service=etcdserverpb.KV"})
+        "http, rpc/old | rpc.method=Put rpc.service=etcdserverpb.KV rpc.system=grpc rpc.grpc.status_code=0",
+        "rpc/dup       | rpc.method=etcdserverpb.KV/Put rpc.system.name=grpc rpc.service=etcdserverpb.KV rpc.system=grpc rpc.grpc.status_code=0"})
     void aVariableChoosesTheConventions(String choice, String names) throws Exception {
         environment.put("OTEL_SEMCONV_STABILITY_OPT_IN", choice);
 
         assertThat(texts(call(Status.OK).span().getAttributesList())).containsExactlyInAnyOrder(
-                (names + " rpc.response.status_code=OK rpc.system=grpc rpc.grpc.status_code=0"
-                        + " jangada.request=key:k").split(" "));
+                (names + " rpc.response.status_code=OK jangada.request=key:k").split(" "));
     }
 
     @Test
