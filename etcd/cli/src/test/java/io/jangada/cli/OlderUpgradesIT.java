@@ -101,9 +101,9 @@ class OlderUpgradesIT {
         });
     }
 
-    /* The operator goes on, until the old member is the minority. It must neither disturb the others, nor lose its place. */
+    /* The operator goes on, until the old member is the minority. It may know of a loss, so the others wait for it. */
     @Test
-    void aMajorityRefusesTheOldestReleaseAndKeepsItsVersionForIt() throws Exception {
+    void aMajorityWaitsUntilTheOldestReleaseIsUpgraded() throws Exception {
         Release earlier = Release.withVersion(1);
         MixedCluster.run(folder, earlier, THREE, List.of(), cluster -> {
             MemberProcess second = cluster.members().get(1);
@@ -112,13 +112,13 @@ class OlderUpgradesIT {
             cluster.stop(second);
             cluster.launch(second, THIS_BUILD);
             cluster.await("the second member's refusal", () -> second.logged().contains(REFUSAL));
-            cluster.await("the second member", () -> MixedCluster.isReady(second));
-            cluster.awaitWrites();
-            cluster.ledger().assertKeptBy(second);
+            assertThat(MixedCluster.isReady(cluster.members().getFirst()))
+                    .as("the first member is ready").isFalse();
             cluster.assertNoPointOfNoReturn();
 
             cluster.stop(old);
             cluster.start(old, THIS_BUILD);
+            cluster.await("the second member", () -> MixedCluster.isReady(second));
             cluster.awaitVersion(earlier, THIS_BUILD);
             assertNoRepairs(cluster);
         });

@@ -82,6 +82,55 @@ class OlderPeerTest {
                 .containsExactly(GroupProblem.NO_LEADER, GroupProblem.OLDER_PEER);
     }
 
+    /* The other two are a majority, but only the older peer knows that they had data. */
+    @Test
+    void majorityWithoutItsDisksWaitsForTheOlderPeer() throws IOException {
+        voters.writeMany();
+        showOlder(3, Older.WITH_VERSION_6);
+        hosts.crash(1);
+        hosts.crash(2);
+
+        voters.restartOn(1, new MemoryDisk());
+        voters.restartOn(2, new MemoryDisk());
+        hosts.pause();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.node(2, 1).status().votes()).isFalse();
+
+        hosts.crash(3); // For its upgrade.
+        hosts.pause();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.node(2, 1).status().votes()).isFalse();
+    }
+
+    @Test
+    void memberThatStartsBesideAnOlderVoterVotesOnceThatIsUpgraded() throws IOException {
+        showOlder(3, Older.WITHOUT_VERSION);
+
+        voters.restartOn(1, cluster.disk(1));
+        hosts.pause();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+
+        show(3, note -> note);
+        hosts.awaitVote(1, 1);
+    }
+
+    /* A member that founded the group alone keeps that member list in its flags. */
+    @Test
+    void onlyVoterStopsIfAnOlderPeerKnowsItsLostDisk() throws IOException {
+        voters.writeMany();
+        showOlder(2, Older.WITH_VERSION_6);
+        showOlder(3, Older.WITHOUT_VERSION);
+
+        hosts.wipe(1);
+        hosts.start(1, Hosts.config(1, GroupStart.NEW, 1));
+        hosts.pause();
+
+        assertThat(cluster.result(hosts.node(1, 1).propose(Journal.line("of a split brain"))))
+                .isInstanceOf(ProposalResult.Refused.class);
+        assertThat(hosts.node(1, 1).details().problems()).extracting(GroupProblem::kind)
+                .contains(GroupProblem.LOST_DATA, GroupProblem.OLDER_PEER);
+    }
+
     @Test
     void answerGivesNoRightToVoteBeforeTheIntroduction() throws IOException {
         hosts.crash(2);

@@ -193,7 +193,8 @@ public final class Diagnosis implements GroupPart {
     }
 
     private void addOlderPeers(List<GroupProblem> problems) {
-        List<Long> older = peers.runningOlder().stream().filter(group.members()::contains).toList();
+        List<Long> older = peers.runningOlder().stream()
+                .filter(id -> group.members().contains(id) || votingRight.isLeftBehind()).toList();
         if (!older.isEmpty()) {
             problems.add(new Problem(GroupProblem.OLDER_PEER,
                     "the member ignores the members " + Comparisons.hex(older)

@@ -232,6 +232,12 @@ public final class Introductions {
         });
     }
 
+    /** Handles an introduction that {@linkplain Introduction#isTooOld is too old}. The network's thread. */
+    public void refuse(long peer, Introduction introduction) {
+        peers.introduced(peer, introduction);
+        nodeLoop.execute(() -> losses.receiveOlderReport(peer, introduction.report()));
+    }
+
     /** Handles a page of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, ReportPage page, Consumer<PeerMessage> reply) {
         Set<Long> changed = losses.remember(peer, page);

@@ -97,7 +97,8 @@ public final class LossDetection {
             Bindings bindings, Supplier<BasicStatus> core) {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, _) -> group.level(level, event), losses, bindings,
-                peers::isAccepted, witnesses::knowsMissingRun, scope::covers);
+                peers::isAccepted, peer -> witnesses.knowsMissingRun(peer) || peers.isTooOld(peer),
+                scope::covers);
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
@@ -179,6 +180,11 @@ public final class LossDetection {
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);
+    }
+
+    /** See {@link LossCheck#receiveOlderReport}. */
+    void receiveOlderReport(long peer, Report report) {
+        check.receiveOlderReport(peer, report);
     }
 
     /** Counts the answers that have overtaken the first introduction of {@code peer}. */

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 /**
  * Passes all that the network delivers to the part of the host that handles it. The network's threads call it.
  *
- * <p>It drops everything from a peer that is {@linkplain Peers#isTooOld too old}. Before a peer's first introduction, its release is
+ * <p>It drops all but the introductions of a peer that is {@linkplain Peers#isTooOld too old}. Before the first one, a peer's release is
  * unknown, so its Raft messages and snapshots are dropped too. Its replies still pass: a second process with this member's ID gets nothing
  * else, and must learn from them that it has to stop. They give no right to vote until the introduction has arrived.
  */
@@ -64,7 +64,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     private void handle(long from, PeerMessage message, Consumer<PeerMessage> reply) {
         switch (message) {
             case PeerMessage.Introduction older when older.isTooOld() ->
-                peers.introduced(from, older);
+                introductions.refuse(from, older);
             case PeerMessage.Introduction introduction -> introduced(from, introduction, reply);
             case PeerMessage.HostHeartbeat heartbeat -> heartbeats.receive(from, heartbeat);
             case PeerMessage.ReportAnswer answer -> introductions.receive(from, answer);

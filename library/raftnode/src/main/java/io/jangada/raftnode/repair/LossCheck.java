@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -95,6 +96,24 @@ public final class LossCheck {
         witnesses.receiveReport(peer, report);
         if (witnesses.knewLostRun(peer)) {
             forEach(report.durable(), (group, log) -> spared.peerHas(peer, group, log));
+        }
+    }
+
+    /**
+     * Takes the one fact that counts from a peer whose release is too old: the run of this member that it has recorded. If the directory
+     * lacks that run, an only voter stops as it would after an answer. Other members wait for that peer in any case.
+     */
+    public void receiveOlderReport(long peer, Report report) {
+        if (file.saved().remembers(report.known()) || !report.losses().isEmpty()) {
+            return;
+        }
+        for (ReportedGroup group : groups.stream().toList()) {
+            // The pages of such a peer are dropped, so it may have any group.
+            boolean isReported = report.isPaged() || report.groups().contains(group.id());
+            if (group.votingRight().isAlone()
+                    && stopsOnlyVoter(group, isReported, report.about(group.id()))) {
+                group.votingRight().lost(lostRun(peer, report.known()));
+            }
         }
     }
 
@@ -257,21 +276,28 @@ public final class LossCheck {
         if (!right.knowsMembers() || (right.isAlone() && !shared.hasReportedAll())) {
             return false;
         }
-        /*
-         * A group's only voter continues in two cases. If the peer lacks the group, or has it from before a recovery, its record says nothing. And
-         * if this member has recorded a lost run before, a peer that has left may know an even earlier run; no other voter could repair
-         * this member again.
-         */
-        boolean hasGroup = shared.reports(group.id()) && !Generations
-                .isRecoveredAfter(group.status().term(),
-                        shared.about(group.id()).durable().index());
-        if (!right.isAlone() || (hasGroup && file.saved().lostRuns.isEmpty())) {
-            right.lost(
-                    ("the data directory was emptied or replaced. Peer %x saw this member start before (start"
-                            + " number %s), but the directory has no record of that start. According to the"
-                            + " directory, this is start number %s")
-                            .formatted(peer, run.number(), file.saved().run().number()));
+        if (!right.isAlone()
+                || stopsOnlyVoter(group, shared.reports(group.id()), shared.about(group.id()))) {
+            right.lost(lostRun(peer, run));
         }
         return true;
+    }
+
+    /*
+     * A group's only voter continues in two cases. If the peer lacks the group, or has it from before a recovery, its record says nothing. And
+     * if this member has recorded a lost run before, a peer that has left may know an even earlier run; no other voter could repair
+     * this member again.
+     */
+    private boolean stopsOnlyVoter(ReportedGroup group, boolean isReported, GroupReport report) {
+        return isReported
+                && !Generations.isRecoveredAfter(group.status().term(), report.durable().index())
+                && file.saved().lostRuns.isEmpty();
+    }
+
+    private String lostRun(long peer, Run run) {
+        return ("the data directory was emptied or replaced. Peer %x saw this member start before (start"
+                + " number %s), but the directory has no record of that start. According to the"
+                + " directory, this is start number %s")
+                .formatted(peer, run.number(), file.saved().run().number());
     }
 }

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p><b>Enough peers</b> are a majority of the voters, including this member. The remaining voters then get 300 ms more, because one of them
- * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer.
+ * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer. It also
+ * waits for a voter whose release is too old, because that voter runs, and may know of a loss that it cannot report.
  * It asks once it has applied the committed changes of membership. A member that joins first learns the voters from an answer or
  * a snapshot.
  *
@@ -83,7 +84,7 @@ public final class VotingRight {
     private final Binding storedBinding;
     private final long startIndex;
     private final LongPredicate isAccepted;
-    private final LongPredicate knowsMissingRun;
+    private final LongPredicate mustAnswer;
     private final LongPredicate isCoveredByLoss;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
@@ -113,12 +114,12 @@ public final class VotingRight {
     /**
      * @param events learns when the state or the voters may have changed
      * @param isAccepted whether a peer has shown a release that this member talks to; only then does its answer count
-     * @param knowsMissingRun whether a peer has named a run that the directory does not remember
+     * @param mustAnswer whether a majority is not enough without the answer of a voter
      * @param isCoveredByLoss see {@link LossScope#covers}
      */
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
             Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
-            LongPredicate isAccepted, LongPredicate knowsMissingRun,
+            LongPredicate isAccepted, LongPredicate mustAnswer,
             LongPredicate isCoveredByLoss) {
         this.start = start;
         this.group = start.config().group();
@@ -127,7 +128,7 @@ public final class VotingRight {
         this.levels = levels;
         this.losses = losses;
         this.isAccepted = isAccepted;
-        this.knowsMissingRun = knowsMissingRun;
+        this.mustAnswer = mustAnswer;
         this.isCoveredByLoss = isCoveredByLoss;
         this.bindings = bindings;
         token = start.token();
@@ -319,7 +320,7 @@ public final class VotingRight {
         List<Long> voters = voters();
         List<Long> silent = silent(voters);
         return silent.size() * 2 < voters.size()
-                && silent.stream().noneMatch(knowsMissingRun::test);
+                && silent.stream().noneMatch(mustAnswer::test);
     }
 
     private List<Long> silent(List<Long> voters) {

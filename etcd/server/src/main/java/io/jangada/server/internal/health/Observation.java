@@ -11,6 +11,7 @@ import io.jangada.server.internal.apply.Applier;
 import io.jangada.server.internal.health.QuorumFacts.Split;
 import io.jangada.server.internal.health.QuorumFacts.Vote;
 import io.jangada.server.internal.member.LocalMember;
+import io.jangada.server.internal.member.Reach;
 import io.jangada.server.internal.scheduler.Scheduler;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -98,7 +99,7 @@ final class Observation {
     private Map<Long, Long> lacking(Status core) {
         Map<Long, Long> found = new HashMap<>();
         core.progress().forEach((id, progress) -> {
-            if (id != member.memberId() && host.network().isConnected(id)
+            if (id != member.memberId() && Reach.reaches(host, id)
                     && (progress.match() > 0 || progress.pendingSnapshot() > 0)) {
                 found.put(id, core.basic().hardState().commit() - progress.match());
             }
@@ -109,7 +110,7 @@ final class Observation {
     private QuorumFacts quorum(RaftStatus status, Stored stored, long nowNanos) {
         List<Long> voters = status.confState().voters();
         long reached = voters.stream()
-                .filter(id -> id == member.memberId() || host.network().isConnected(id)).count();
+                .filter(id -> id == member.memberId() || Reach.reaches(host, id)).count();
         return new QuorumFacts(
                 status.leader() == 0 ? Optional.of(history.leaderless()) : Optional.empty(),
                 voters.size(), (int) reached, history.elections(nowNanos), vote(status, stored),

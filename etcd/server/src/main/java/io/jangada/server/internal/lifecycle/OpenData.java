@@ -18,6 +18,7 @@ import io.jangada.server.internal.datadir.EmptyState;
 import io.jangada.server.internal.datadir.Quarantine;
 import io.jangada.server.internal.datadir.RebuildSteps;
 import io.jangada.server.internal.datadir.StoredMember;
+import io.jangada.server.internal.member.Reach;
 import io.jangada.server.internal.metrics.TimedBackend;
 import io.jangada.server.internal.ports.PeerKeys;
 import io.jangada.server.internal.text.ScriptMessages;
@@ -135,7 +136,7 @@ final class OpenData {
         }
         Set<Long> members = repair.peerUrls().keySet();
         long reached = members.stream()
-                .filter(id -> id != identity.memberId() && host.network().isConnected(id)).count();
+                .filter(id -> id != identity.memberId() && Reach.reaches(host, id)).count();
         return 2 * reached > members.size();
     }
 

@@ -21,6 +21,7 @@ import io.jangada.server.internal.health.StandbyFacts;
 import io.jangada.server.internal.leader.LeaderCalls;
 import io.jangada.server.internal.leader.LeaderDesk;
 import io.jangada.server.internal.member.LocalMember;
+import io.jangada.server.internal.member.Reach;
 import io.jangada.server.internal.protocol.ServerQuestionHandler;
 import io.jangada.server.internal.trace.Sampler;
 import io.jangada.server.internal.trace.Timelines;
@@ -40,7 +41,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         Console console = ports.console();
         ReportService reports = judgeHealth();
         LeaderDesk desk = new LeaderDesk(member, group.leases(),
-                new ClusterChanges(member, host.network()::isConnected));
+                new ClusterChanges(member, id -> Reach.reaches(host, id)));
         TraceStore traces = new TraceStore();
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
                 shared.threads().clock(), shared.platform().newRandom());
