@@ -56,8 +56,8 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- if not (has (printf "--initial-advertise-peer-urls=%s" $url) $container.args) }}
 {{- fail "ports.peer, clusterDomain and TLS between members cannot change after the installation: to change them, restore a backup into a new release" }}
 {{- end }}
-{{- /* Such pods cannot talk to upgraded ones. Only the charts up to 0.5.0 name no service account. */}}
-{{- if or (not .spec.template.spec.serviceAccountName) (regexMatch ":0[.][1-6][.]0" $container.image) }}
+{{- /* Such pods cannot talk to upgraded ones. Only the charts up to 0.5.0 name no service account. Your own image tag says nothing. */}}
+{{- if or (not .spec.template.spec.serviceAccountName) (regexMatch ":0[.]6[.]0-SNAPSHOT(@|$)" $container.image) }}
 {{- fail "the pods run release 0.6.0 or earlier, which cannot form a cluster with this release: upgrade to the chart and image of 0.7.0 first, or uninstall, and install again on the same volumes" }}
 {{- end }}
 {{- end }}
