@@ -13,16 +13,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The chart against the real API server, without pods. Needs {@code helm}, {@code kubectl} and {@code kube-apiserver}. */
 @Tag("thorough")
 @Tag("packages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {
-    /** The last release whose chart has no rollout job. */
-    private static final String WITHOUT_ROLLOUT_JOB = "33288d1efd4a060134ee1a4f771954b81d1079c1";
+    /** Its chart names no service account. */
+    private static final String RELEASE_0_2 = "33288d1efd4a060134ee1a4f771954b81d1079c1";
     /** The last release whose chart does not record the restore values. */
-    private static final String WITHOUT_RESTORE_RECORD = "b4736f4c3f506a2424c6aeb337231511a3216477";
+    private static final String RELEASE_0_6 = "b4736f4c3f506a2424c6aeb337231511a3216477";
     private static final String UPGRADE = "helm upgrade --install jangada chart.tgz --no-hooks";
     private static final String NOTICE = "This upgrade has restored nothing";
 
@@ -137,25 +139,25 @@ class KubernetesIT {
     void aReleaseWithoutARecordKeepsItsRestoreValues(@TempDir Path folder) throws Exception {
         var namespace = withChart("unrecorded", folder);
         createClaim(namespace, "backups");
-        archiveEarlierChart(WITHOUT_RESTORE_RECORD, folder);
-        namespace.run(
-                "helm install jangada earlier.tgz --no-hooks --set restore.claimName=backups");
+        archiveEarlierChart(RELEASE_0_6, folder);
+        namespace.run("helm install jangada earlier.tgz --no-hooks"
+                + " --set restore.claimName=backups,image.tag=0.1.0"); // A user's tag for a later image.
 
         assertThat(namespace.run(UPGRADE + " --reuse-values")).contains(NOTICE);
         assertThat(namespace.run(1, UPGRADE + " --reuse-values --set restore.file=other.db"))
                 .contains("an upgrade cannot restore");
     }
 
-    @Test
-    void helmRefusesToScaleAChartWithoutARolloutJob(@TempDir Path folder) throws Exception {
-        var namespace = withChart("earlier", folder);
-        archiveEarlierChart(WITHOUT_ROLLOUT_JOB, folder);
-        namespace.run("helm install jangada earlier.tgz");
-        String upgrade = "helm upgrade jangada chart.tgz --reuse-values --no-hooks";
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_2, RELEASE_0_6})
+    void helmRefusesToUpgradePodsThatAreTooOld(String commit, @TempDir Path folder)
+            throws Exception {
+        var namespace = withChart("earlier-" + commit.substring(0, 8), folder);
+        archiveEarlierChart(commit, folder);
+        namespace.run("helm install jangada earlier.tgz --no-hooks");
 
-        assertThat(namespace.run(1, upgrade + " --set members=5"))
-                .contains("first upgrade with members=3");
-        namespace.run(upgrade);
+        assertThat(namespace.run(1, UPGRADE + " --reuse-values"))
+                .contains("the pods run release 0.6.0 or earlier", "0.7.0 first");
     }
 
     @Test
