@@ -60,8 +60,7 @@ class ReplicatedCounterTest {
                 .map(host -> new Member(host.memberId(), host.boundAddresses())).toList();
         GroupConfig group = GroupConfig.builder(groupId, GroupStart.NEW, members).build();
         Counter third = new Counter();
-        RaftNode<Long> first = hosts.getFirst().start(group,
-                new MemoryStateMachine<>(new Counter()));
+        RaftNode<Long> first = hosts.get(0).start(group, new MemoryStateMachine<>(new Counter()));
         hosts.get(1).start(group, new MemoryStateMachine<>(new Counter()));
         RaftNode<Long> last = hosts.get(2).start(group, new MemoryStateMachine<>(third));
 
