@@ -100,6 +100,8 @@ class OlderPeerTest {
         hosts.pause();
         assertThat(hosts.node(1, 1).status().votes()).isFalse();
         assertThat(hosts.node(2, 1).status().votes()).isFalse();
+        assertThat(hosts.node(1, 1).details().problems()).extracting(GroupProblem::explanation)
+                .anyMatch(text -> text.endsWith("stop them and restart this member"));
     }
 
     @Test

@@ -192,13 +192,21 @@ public final class Diagnosis implements GroupPart {
         }
     }
 
+    /* A member that asks also waits for an older peer that has stopped since. */
     private void addOlderPeers(List<GroupProblem> problems) {
-        List<Long> older = peers.runningOlder().stream()
-                .filter(id -> group.members().contains(id) || votingRight.isLeftBehind()).toList();
+        boolean asks = votingRight.state() == VotingRight.State.ASKING;
+        List<Long> older = asks
+                ? group.members().stream().filter(peers::isTooOld).sorted().toList()
+                : peers.runningOlder().stream()
+                        .filter(id -> group.members().contains(id) || votingRight.isLeftBehind())
+                        .toList();
         if (!older.isEmpty()) {
             problems.add(new Problem(GroupProblem.OLDER_PEER,
                     "the member ignores the members " + Comparisons.hex(older)
-                            + ", which run a release older than 0.7.0: " + Peers.UPGRADE_ADVICE));
+                            + ", which run a release older than 0.7.0: " + Peers.UPGRADE_ADVICE
+                            + (asks
+                                    ? ". To do without them, stop them and restart this member"
+                                    : "")));
         }
     }
 

@@ -28,7 +28,8 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         if (hasTooOldPeer) {
             found.add(Finding.warning(Check.VERSIONS,
                     name + " refuses a peer that runs a release older than 0.7.0",
-                    "Upgrade the cluster through 0.7.0, or stop all members and upgrade them together."));
+                    "Upgrade the cluster through 0.7.0, or stop all members and upgrade them together."
+                            + " If this member does not vote, and that peer stays down, restart this member."));
         }
         found.addAll(lag.judge(name));
         found.addAll(disk.judge(name));
