@@ -1,9 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.NetUtil;
-import java.lang.reflect.Method;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
 import java.security.CodeSource;
 
 /**
@@ -24,19 +31,29 @@ public final class JarCheck {
     }
 
     /**
-     * Refuses the jar of {@code type} unless that has a public {@code method}. Does not initialize the type.
+     * Refuses the jar of {@code type} unless that declares {@code method}. Does not initialize the type.
      *
      * @param needed the library's name and its oldest usable version
      * @param artifact the dependency or BOM whose version the user has to set
      * @throws IllegalStateException that names the jar and the needed version
      */
     public static void require(Class<?> type, String method, String needed, String artifact) {
-        for (Method present : type.getMethods()) {
-            if (present.getName().equals(method)) {
+        for (MethodModel present : classFile(type).methods()) {
+            if (present.methodName().equalsString(method)) {
                 return;
             }
         }
         throw tooOld(type, type.getName() + "." + method, needed, artifact);
+    }
+
+    /* Reflection would load each class in the signatures of all methods, and the AOT cache would keep those in memory. */
+    private static ClassModel classFile(Class<?> type) {
+        String path = "/" + type.getName().replace('.', '/') + ".class";
+        try (InputStream in = requireNonNull(type.getResourceAsStream(path), path)) {
+            return ClassFile.of().parse(in.readAllBytes());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(path, unreadable);
+        }
     }
 
     /** The refusal of the jar of {@code type}, which lacks {@code missing}. The other parameters are those of {@link #require}. */
