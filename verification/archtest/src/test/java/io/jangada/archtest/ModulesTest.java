@@ -122,7 +122,7 @@ class ModulesTest {
                 StandardCharsets.UTF_8)) {
             StringWriter said = new StringWriter();
             boolean compiled = compiler.getTask(said, files, null,
-                    List.of("--release", "21", "--module-path", modulePath, "-d",
+                    List.of("--release", "25", "--module-path", modulePath, "-d",
                             classes.toString()),
                     null, files.getJavaFileObjects(Path.of("src/test/resources/modular"
                             + "/module-info.java"),

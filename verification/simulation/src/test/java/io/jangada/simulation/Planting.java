@@ -100,7 +100,7 @@ final class Planting implements AutoCloseable {
                 StandardCharsets.UTF_8)) {
             StringWriter said = new StringWriter();
             // As in the build. With other options, nested classes change too, and HotSpot 25.0.3 may then lose their nest host.
-            List<String> options = List.of("--release", "21", "-g", "-parameters", "-proc:none",
+            List<String> options = List.of("--release", "25", "-g", "-parameters", "-proc:none",
                     "-nowarn", "-d", classes.toString());
             if (!compiler.getTask(said, files, null, options, null,
                     files.getJavaFileObjectsFromPaths(changed)).call()) {
