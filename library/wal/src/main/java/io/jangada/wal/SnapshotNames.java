@@ -35,6 +35,11 @@ final class SnapshotNames {
         return NAME.matcher(name).matches();
     }
 
+    /** Whether {@code name} is that of a snapshot, perhaps with a further suffix. */
+    static boolean beginsWithSnapshot(String name) {
+        return NAME.matcher(name).lookingAt();
+    }
+
     static long index(String name) {
         int end = name.length() - SUFFIX.length();
         return HexFormat.fromHexDigitsToLong(name, end - 16, end);
@@ -61,8 +66,7 @@ final class SnapshotNames {
     /** The last snapshot of {@code group} whose name has got {@code suffix}. */
     Optional<String> lastRenamed(long group, String suffix) {
         return all(group).reversed().stream()
-                .filter(name -> name.endsWith(suffix) && name.startsWith(completeName(name))
-                        && isSnapshot(completeName(name)))
+                .filter(name -> name.endsWith(suffix) && beginsWithSnapshot(name))
                 .findFirst();
     }
 

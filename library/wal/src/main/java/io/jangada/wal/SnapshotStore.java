@@ -48,6 +48,13 @@ public final class SnapshotStore implements AutoCloseable {
     /** Written by the closing thread, read by any thread. */
     private volatile boolean closed;
 
+    /**
+     * A snapshot file, as its name describes it.
+     *
+     * @param isBroken whether the store has found it {@linkplain #broken damaged}
+     */
+    public record Listed(Path path, EntryId id, boolean isBroken) {}
+
     private SnapshotStore(Disk disk, Path directory, WalIdentity identity, int retainCount) {
         this.disk = disk;
         this.directory = directory;
@@ -234,6 +241,21 @@ public final class SnapshotStore implements AutoCloseable {
             names.remove(name);
         }
         disk.syncDirectory(directory);
+    }
+
+    /** The complete files of {@code group}, also the damaged ones, by falling term and index. Reads no file. Any thread. */
+    public List<Listed> list(long group) {
+        return names.all(group).reversed().stream().filter(SnapshotNames::beginsWithSnapshot)
+                .filter(name -> name.endsWith(SUFFIX) || name.endsWith(BROKEN_SUFFIX))
+                .map(name -> new Listed(directory.resolve(name), SnapshotNames.id(name),
+                        name.endsWith(BROKEN_SUFFIX)))
+                .toList();
+    }
+
+    /** Records that the caller has moved {@code file} out of the directory. Any thread. */
+    public void forget(Listed file) {
+        holds.remove(file.path());
+        names.remove(String.valueOf(file.path().getFileName()));
     }
 
     /** Whether {@code group} has a snapshot before {@code index}. Does not block. Any thread. */

@@ -77,6 +77,10 @@ public final class FileSets {
         deleteOrLog(disk, root);
     }
 
+    boolean isEmpty() throws IOException {
+        return disk.list(root).isEmpty() && disk.listDirectories(root).isEmpty();
+    }
+
     /** Deletes the manifests that do not count yet. */
     void deleteDrafts() throws IOException {
         for (String name : disk.list(root)) {

@@ -3,11 +3,13 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -69,6 +71,40 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
                     + " returns true from hasFileSnapshots, so isPersistent must return true too");
         }
         return sets(group, TRANSFERS_SUFFIX, random.nextLong(), saves);
+    }
+
+    /** The place for files that may be the last copy of some data. */
+    public SetAside setAside() {
+        return SetAside.in(disk, store.directory());
+    }
+
+    /**
+     * Moves all snapshots of a group into {@code folder}, also corrupt and unfinished ones, durably. After a crash, some may have stayed.
+     * Nothing may use or write them meanwhile. Returns whether there were any. Blocks.
+     */
+    public boolean moveAll(SetAside.Folder folder) throws IOException {
+        long group = folder.group();
+        boolean hasMoved = false;
+        for (String suffix : List.of(SAVES_SUFFIX, TRANSFERS_SUFFIX)) {
+            FileSets sets = sets(group, suffix, 0, null);
+            if (!sets.isEmpty()) {
+                folder.move(sets.root);
+                hasMoved = true;
+            }
+        }
+        for (SnapshotStore.Listed file : store.list(group)) {
+            move(file, folder);
+            hasMoved = true;
+        }
+        return hasMoved;
+    }
+
+    /** Moves one stream into {@code folder}, durably. Blocks. */
+    public void move(SnapshotStore.Listed file, SetAside.Folder folder) throws IOException {
+        if (disk.exists(file.path())) {
+            folder.move(file.path());
+        }
+        store.forget(file);
     }
 
     /** Deletes all snapshots of a group that does not run, durably. Blocks. */

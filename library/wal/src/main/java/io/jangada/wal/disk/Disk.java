@@ -57,7 +57,10 @@ public interface Disk {
      */
     DiskFile open(Path path) throws IOException;
 
-    /** Renames a file in one atomic step. An existing file with the new name is replaced. */
+    /**
+     * Renames a file or a directory in one atomic step, perhaps into another directory. An existing file with the new name is replaced.
+     * The new name of a directory must be unused.
+     */
     void rename(Path from, Path to) throws IOException;
 
     /**

@@ -250,10 +250,6 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        if (!MemoryNames.parent(from).equals(MemoryNames.parent(to))) {
-            throw new IllegalArgumentException(
-                    "cannot rename " + from + " to " + to + ": both must be in the same directory");
-        }
         calls.change(DiskCall.RENAME, from, () -> {
             if (hasWindowsRules && names.exists(from) && isOpenOrDirectory(to)) {
                 throw new AccessDeniedException(from.toString(), to.toString(), null);

@@ -24,7 +24,11 @@ final class MemoryNames {
     private final List<NameChange> nameChanges = new ArrayList<>();
 
     /** One atomic change of names. */
-    private record NameChange(Path directory, List<Binding> bindings) {}
+    private record NameChange(Path directory, List<Binding> bindings) {
+        boolean spansDirectories() {
+            return bindings.stream().anyMatch(one -> !parent(one.path()).equals(directory));
+        }
+    }
 
     /** The new meaning of a name; {@code node} is null if the name is removed. */
     private record Binding(Path path, @Nullable MemoryNode node) {}
@@ -95,8 +99,15 @@ final class MemoryNames {
     }
 
     void rename(Path from, Path to) throws NoSuchFileException {
-        change(new NameChange(parent(from),
-                List.of(new Binding(from, null), new Binding(to, node(from)))));
+        List<Path> files = exists(from) || !hasFilesBelow(from)
+                ? List.of(from)
+                : names.keySet().stream().filter(path -> path.startsWith(from)).toList();
+        List<Binding> bindings = new ArrayList<>();
+        for (Path file : files) {
+            bindings.add(new Binding(file, null));
+            bindings.add(new Binding(to.resolve(from.relativize(file)), node(file)));
+        }
+        change(new NameChange(parent(to), bindings));
     }
 
     void delete(Path path) {
@@ -108,8 +119,16 @@ final class MemoryNames {
         nameChanges.add(change);
     }
 
-    /** Makes the changes in {@code directory} durable. */
+    /** Makes the changes in {@code directory} durable. As in a journal, a move from another directory takes all earlier changes along. */
     void sync(Path directory) {
+        for (int i = nameChanges.size() - 1; i >= 0; i--) {
+            if (nameChanges.get(i).directory().equals(directory)
+                    && nameChanges.get(i).spansDirectories()) {
+                nameChanges.subList(0, i).forEach(change -> apply(change, durableNames));
+                nameChanges.subList(0, i).clear();
+                break;
+            }
+        }
         nameChanges.removeIf(change -> {
             boolean here = change.directory().equals(directory);
             if (here) {
