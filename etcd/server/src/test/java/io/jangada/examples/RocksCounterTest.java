@@ -62,7 +62,7 @@ class RocksCounterTest {
                     .isEqualTo(new SessionResult.Applied<>(2L));
             for (String host : List.of("host1", "host2")) {
                 assertThat(new FileDisk().list(directory.resolve(host).resolve("snap")))
-                        .as("streams").isEmpty();
+                        .as("streams").noneMatch(name -> name.contains(".snap"));
             }
 
             Path export = directory.resolve("export");

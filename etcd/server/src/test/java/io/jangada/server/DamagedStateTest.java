@@ -49,7 +49,8 @@ class DamagedStateTest {
             begin(cluster, 200);
             try (Stream<Path> snapshots = Files
                     .list(cluster.directory(2).resolve("member/snap"))) {
-                for (Path snapshot : snapshots.toList()) {
+                for (Path snapshot : snapshots.filter(file -> file.toString().endsWith(".snap"))
+                        .toList()) {
                     Files.delete(snapshot);
                 }
             }
@@ -69,6 +70,7 @@ class DamagedStateTest {
             cluster.stop(2);
             cluster.start(2, OFF).ready().get(60, TimeUnit.SECONDS);
             assertThat(cluster.directory(2).resolve("member/rebuild")).doesNotExist();
+            assertThat(cluster.directory(2).resolve("member/wal/lost-data")).doesNotExist();
             await(cluster, key(1));
         }
     }

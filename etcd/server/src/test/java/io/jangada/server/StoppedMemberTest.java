@@ -46,7 +46,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -307,8 +306,8 @@ class StoppedMemberTest {
     /* Deletes the state, as if the member had crashed before any of it was durable. */
     private static void deleteState(Path data) throws IOException {
         List<Path> files;
-        try (Stream<Path> all = Files.walk(data.resolve("member/db"))) {
-            files = all.sorted(Comparator.reverseOrder()).toList();
+        try (Stream<Path> all = Files.list(data.resolve("member/db"))) {
+            files = all.filter(file -> !file.toString().endsWith(".marker")).toList();
         }
         for (Path file : files) {
             Files.delete(file);

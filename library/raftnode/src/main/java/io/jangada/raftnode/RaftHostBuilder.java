@@ -33,6 +33,7 @@ public final class RaftHostBuilder {
     private final long memberId;
     private Path walDirectory;
     private Path snapshotDirectory;
+    private List<Path> stateDirectories = List.of();
     private List<HostPort> listen = List.of();
     private @Nullable Network network;
     private HostSettings.@Nullable Tls peerTls;
@@ -129,7 +130,11 @@ public final class RaftHostBuilder {
         return this;
     }
 
-    /** Default: {@code directory/wal}. */
+    /**
+     * Default: {@code directory/wal}. A marker file ties this directory to the {@linkplain #snapshotDirectory snapshots' directory}, so move
+     * or copy all its files together. If the markers differ, for example because a volume is not mounted, the member does not vote until it
+     * is repaired, or restarted with the right volume. An only voter's host does not open.
+     */
     public RaftHostBuilder walDirectory(Path value) {
         walDirectory = Objects.requireNonNull(value, "walDirectory");
         return this;
@@ -139,6 +144,11 @@ public final class RaftHostBuilder {
     public RaftHostBuilder snapshotDirectory(Path value) {
         snapshotDirectory = Objects.requireNonNull(value, "snapshotDirectory");
         return this;
+    }
+
+    /** For {@code GroupInternals.tieStateDirectories}. */
+    void stateDirectories(List<Path> value) {
+        stateDirectories = List.copyOf(value);
     }
 
     /** Default: the file system. */
@@ -257,7 +267,8 @@ public final class RaftHostBuilder {
      * @throws IllegalArgumentException if {@link #network} is combined with an option that only
      *     the TCP network has
      * @throws IOException if a directory is locked or belongs to another member, an address is
-     *     in use, or data on the disk is damaged; the message names the problem and the place
+     *     in use, data on the disk is damaged, or an only voter's directories do not belong
+     *     together; the message names the problem and the place
      */
     public RaftHost open() throws IOException {
         RaftHost host = prepare();
@@ -297,7 +308,7 @@ public final class RaftHostBuilder {
                 ? DamagedLog.REJOIN
                 : DamagedLog.REFUSE;
         return new HostSettings(new WalIdentity(clusterId, memberId), disk, walDirectory,
-                snapshotDirectory, wal, logDiskBytesMax,
+                snapshotDirectory, stateDirectories, wal, logDiskBytesMax,
                 Objects.requireNonNullElse(damagedLog, usual),
                 new HostSettings.Transport(network, listen, peerTls, peerCompression,
                         limits(snapshotBytesPerSecondMax)),

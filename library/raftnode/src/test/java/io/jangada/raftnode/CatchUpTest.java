@@ -81,7 +81,7 @@ final class CatchUpTest {
         returnFollower();
         awaitEqual();
         assertThat(snapshots).isOne();
-        assertThat(cluster.disk(leader).list(Path.of("/member/snap"))).isEmpty();
+        assertThat(DataFiles.in(cluster.disk(leader), Path.of("/member/snap"))).isEmpty();
     }
 
     @Test

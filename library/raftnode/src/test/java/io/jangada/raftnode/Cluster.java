@@ -104,7 +104,7 @@ final class Cluster {
         MemoryDisk disk = disks.computeIfAbsent(id, _ -> MemoryDisk.withWindowsRules());
         stalls.watch(id, disk);
         peers.put(id, new KnownPeers(hub.join(id, wires)));
-        return hostOptions.apply(RaftHost.builder(7, id, Path.of("/member")))
+        RaftHostBuilder builder = hostOptions.apply(RaftHost.builder(7, id, Path.of("/member")))
                 .disk(disk)
                 .wal(new WalConfig(1 << 16, RECORD_BYTES_MAX, 1 << 15))
                 .network(peers(id))
@@ -112,8 +112,13 @@ final class Cluster {
                 .metrics(metrics.getOrDefault(id, RaftMetrics.NONE))
                 .random(random.split())
                 .tracing(tracing)
-                .version(versions.getOrDefault(id, 1))
-                .open();
+                .version(versions.getOrDefault(id, 1));
+        try {
+            return builder.open();
+        } catch (IOException refused) {
+            peers(id).close(); // So that the member can open again.
+            throw refused;
+        }
     }
 
     /** Starts one more group on a member that runs. */

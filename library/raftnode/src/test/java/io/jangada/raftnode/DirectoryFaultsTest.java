@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.jangada.raftnode.DirectoryGroup.Peer;
+import io.jangada.raftnode.repair.MarkerFiles;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -194,6 +195,7 @@ class DirectoryFaultsTest {
 
     private static void exchangeSaves(Peer peer) throws IOException {
         Path snap = peer.directory().resolve("snap");
+        new MarkerFiles(peer.disk, snap).copyTo(snap.resolveSibling("other"));
         Path aside = Files.move(snap, snap.resolveSibling("aside"));
         Files.move(Files.createDirectories(snap.resolveSibling("other")), snap);
         Files.move(aside, snap.resolveSibling("other"));

@@ -179,7 +179,7 @@ final class DirectoryGroup implements AutoCloseable {
         /** For a stopped member with a disk in memory. */
         void loseLog() throws IOException {
             Path log = directory().resolve("wal");
-            for (String name : disk.list(log)) {
+            for (String name : DataFiles.in(disk, log)) {
                 memory().vanish(log.resolve(name));
             }
         }

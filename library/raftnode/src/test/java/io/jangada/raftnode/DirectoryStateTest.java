@@ -86,7 +86,7 @@ class DirectoryStateTest {
             assertThat(again.result()).isEqualTo(new SessionAnswer.Answered<>(1));
             group.assertAllHave("a", "b", "c");
             assertThat(leader.state.saveCount).isOne();
-            assertThat(lagging.disk.list(lagging.directory().resolve("snap"))).as("streams")
+            assertThat(DataFiles.in(lagging.disk, lagging.directory().resolve("snap"))).as("streams")
                     .isEmpty();
             leader.save();
             assertThat(leader.saves()).hasSize(1);
@@ -107,7 +107,7 @@ class DirectoryStateTest {
 
             Path streams = lagging.directory().resolve("snap");
             assertThat(created).map(Path::getParent).contains(streams);
-            assertThat(lagging.disk.list(streams)).as("streams beside the save").isEmpty();
+            assertThat(DataFiles.in(lagging.disk, streams)).as("streams beside the save").isEmpty();
         }
     }
 
@@ -199,7 +199,8 @@ class DirectoryStateTest {
             only.save();
             group.result(only.host().stop(1));
             only.host().destroy(1);
-            assertThat(only.directory().resolve("snap")).isEmptyDirectory();
+            assertThat(only.directory().resolve("snap").toFile().list()).singleElement().asString()
+                    .endsWith(".marker");
             only.start();
             group.write("b");
             group.assertAllHave("b");

@@ -36,7 +36,7 @@ class FirstStateTest {
 
             for (Peer peer : group.peers) {
                 assertThat(peer.node().details().problems()).isEmpty();
-                assertThat(peer.disk.list(peer.directory().resolve("snap"))).as("streams")
+                assertThat(DataFiles.in(peer.disk, peer.directory().resolve("snap"))).as("streams")
                         .isEmpty();
             }
         }

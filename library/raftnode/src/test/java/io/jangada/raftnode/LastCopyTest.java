@@ -75,7 +75,7 @@ class LastCopyTest {
         hosts.pause();
 
         assertThat(hosts.node(1, 1).status().votes()).isFalse();
-        assertThat(disk.list(SNAPSHOTS)).isNotEmpty();
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isNotEmpty();
         assertThat(hosts.exportedLines(1, 1)).containsExactly(LINES);
     }
 
@@ -133,7 +133,7 @@ class LastCopyTest {
     void creationAfterTheLossOfTheLogKeepsTheSnapshots() throws IOException {
         hosts.begin(1, 1, 2, 3);
         write(LINES);
-        List<String> snapshots = disk.list(SNAPSHOTS);
+        List<String> snapshots = DataFiles.in(disk, SNAPSHOTS);
         restartWithout(1, LOG);
 
         assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 0)).isFalse();
@@ -141,7 +141,7 @@ class LastCopyTest {
                 .hasMessageContaining("use a different group number");
         assertThat(hosts.host(1).create(config(2, NEW, 1, 2, 3), 1)).isTrue();
 
-        assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
         hosts.start(1, config(1, NEW, 1, 2, 3));
         hosts.awaitLines(1, 1, LINES);
     }
@@ -157,10 +157,10 @@ class LastCopyTest {
         assertThat(hosts.host(1).declareNew(1)).isFalse();
         assertThatThrownBy(() -> hosts.host(1).create(config(1, NEW, 1, 2, 3), 1))
                 .hasMessageContaining("may be the last copy");
-        assertThat(disk.list(SNAPSHOTS)).isEqualTo(setAside);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isEqualTo(setAside);
 
         hosts.host(1).destroy(1);
-        assertThat(disk.list(SNAPSHOTS)).isEmpty();
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isEmpty();
         assertThat(hosts.host(1).create(config(1, NEW, 1, 2, 3), 1)).isTrue();
     }
 
@@ -173,7 +173,7 @@ class LastCopyTest {
 
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
                 .hasMessageContaining("has run before, but its log is gone");
-        assertThat(disk.list(SNAPSHOTS)).isEqualTo(setAside);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isEqualTo(setAside);
 
         hosts.host(1).destroy(1);
         hosts.host(1).declareNew(1);
@@ -195,25 +195,24 @@ class LastCopyTest {
         disk.faults(DiskFaults.NONE);
 
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
-                .hasMessageContaining("is corrupt");
+                .hasMessageContaining("its log is gone");
     }
 
     @Test
-    void onlyVoterStartsOnceAnIntactSnapshotIsBack() throws IOException {
+    void onlyVoterWithoutItsLogDoesNotServeItsSnapshotButCanExportIt() throws IOException {
         hosts.begin(1, 1);
         write("old");
         hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
-        MemoryDisk before = disk.copy();
-        corrupt(SNAPSHOTS);
+        write("only in the log");
         restartWithout(1, LOG);
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
-                .hasMessageContaining("is corrupt");
+                .hasMessageContainingAll("its log is gone", "GroupStart.JOIN, and export");
 
-        putSnapshotsBack(before);
-        hosts.start(1, config(1, NEW, 1));
+        hosts.start(1, config(1, JOIN, 1));
+        hosts.pause();
 
-        hosts.write(1, 1, "new");
-        hosts.awaitLines(1, 1, "old", "new");
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.exportedLines(1, 1)).containsExactly("old");
     }
 
     @Test
@@ -229,11 +228,11 @@ class LastCopyTest {
         hosts.start(1, config(1, NEW, 1));
         hosts.pause();
         restartWithout(1, LOG);
-        List<String> snapshots = disk.list(SNAPSHOTS);
+        List<String> snapshots = DataFiles.in(disk, SNAPSHOTS);
 
         assertThat(hosts.host(1).create(config(1, NEW, 1), 0)).isFalse();
 
-        assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
     }
 
     @Test
@@ -242,12 +241,12 @@ class LastCopyTest {
         hosts.begin(1, 1);
         write("acknowledged");
         hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
-        assertThat(disk.list(SNAPSHOTS)).hasSize(2);
-        disk.flipBit(SNAPSHOTS.resolve(disk.list(SNAPSHOTS).get(1)), 40, 0);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).hasSize(2);
+        disk.flipBit(SNAPSHOTS.resolve(DataFiles.in(disk, SNAPSHOTS).get(1)), 40, 0);
         restartWithout(1, LOG);
 
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
-                .hasMessageContaining("is corrupt");
+                .hasMessageContaining("its log is gone");
     }
 
     @Test
@@ -255,16 +254,11 @@ class LastCopyTest {
         hosts.host(1).create(config(1, NEW, 1), 0, new Journal().snapshot());
         hosts.begin(1, 1);
         write("acknowledged");
-        MemoryDisk before = disk.copy();
         corrupt(SNAPSHOTS);
         restartWithout(1, LOG);
 
         assertThatThrownBy(() -> hosts.start(1, config(1, NEW, 1)))
-                .hasMessageContaining("is corrupt");
-
-        putSnapshotsBack(before);
-        hosts.begin(1, 1);
-        hosts.write(1, 1, "with the intact initial state");
+                .hasMessageContaining("its log is gone");
     }
 
     @Test
@@ -293,7 +287,7 @@ class LastCopyTest {
         MemoryDisk older = disk.copy();
         hosts.begin(1, 1, 2, 3);
         write(LINES);
-        List<String> snapshots = disk.list(SNAPSHOTS);
+        List<String> snapshots = DataFiles.in(disk, SNAPSHOTS);
         hosts.crash(1);
         for (String name : disk.list(LOG)) {
             disk.vanish(LOG.resolve(name));
@@ -305,7 +299,7 @@ class LastCopyTest {
 
         assertThatThrownBy(() -> hosts.start(1, config(1, start, 1, 2, 3)))
                 .hasMessageContainingAll("may be the last copy", "discard the group");
-        assertThat(disk.list(SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isNotEmpty().isEqualTo(snapshots);
 
         hosts.host(1).discard(1);
         hosts.start(1, config(1, JOIN, 1, 2, 3));
@@ -326,7 +320,7 @@ class LastCopyTest {
         hosts.start(1, config(1, JOIN, 1, 2, 3));
 
         hosts.awaitLines(1, 1, LINES);
-        assertThat(disk.list(SNAPSHOTS)).containsAll(setAside);
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).containsAll(setAside);
     }
 
     @ParameterizedTest
@@ -347,11 +341,11 @@ class LastCopyTest {
         restartWithout(1, Path.of("/new/wal"));
         List<String> snapshots = areCorrupt
                 ? corrupt(Path.of("/new/snap"))
-                : disk.list(Path.of("/new/snap"));
+                : DataFiles.in(disk, Path.of("/new/snap"));
 
         assertThatThrownBy(() -> hosts.host(1).startFrom(EXPORT, config(1, NEW, 1), new Journal()))
                 .hasMessageContaining("may be the last copy");
-        assertThat(disk.list(Path.of("/new/snap"))).isEqualTo(snapshots);
+        assertThat(DataFiles.in(disk, Path.of("/new/snap"))).isEqualTo(snapshots);
     }
 
     /* An operator has put the snapshot back after a failed restore. */
@@ -436,7 +430,7 @@ class LastCopyTest {
 
     /** Corrupts all snapshots, and returns the names that they will get. */
     private List<String> corrupt(Path directory) throws IOException {
-        List<String> names = disk.list(directory);
+        List<String> names = DataFiles.in(disk, directory);
         assertThat(names).isNotEmpty();
         for (String name : names) {
             disk.flipBit(directory.resolve(name), 40, 0);
@@ -446,7 +440,7 @@ class LastCopyTest {
 
     private void putSnapshotsBack(MemoryDisk before) throws IOException {
         hosts.crash(1);
-        for (String name : before.list(SNAPSHOTS)) {
+        for (String name : DataFiles.in(before, SNAPSHOTS)) {
             disk.putBack(SNAPSHOTS.resolve(name), before);
         }
         hosts.open(1);
@@ -454,7 +448,7 @@ class LastCopyTest {
 
     private void restartWithout(long id, Path directory) throws IOException {
         hosts.crash(id);
-        for (String name : hosts.cluster.disk(id).list(directory)) {
+        for (String name : DataFiles.in(hosts.cluster.disk(id), directory)) {
             hosts.cluster.disk(id).vanish(directory.resolve(name));
         }
         hosts.open(id);

@@ -418,7 +418,7 @@ class OneHistoryTest {
     private void moveFiles(Path from, Path to) throws IOException {
         MemoryDisk disk = cluster.disk(1);
         disk.createDirectories(to);
-        for (String name : disk.list(from)) {
+        for (String name : DataFiles.in(disk, from)) {
             disk.link(from.resolve(name), to.resolve(name));
             disk.delete(from.resolve(name));
         }

@@ -203,12 +203,12 @@ class RaftNodeTest {
             cluster.write(leader, "line");
         }
         assertThat(failures).containsExactly(mistake);
-        assertThat(cluster.disk(1).list(SNAPSHOTS)).isEmpty();
+        assertThat(DataFiles.in(cluster.disk(1), SNAPSHOTS)).isEmpty();
 
         cluster.loops.runFor(Duration.ofSeconds(10));
         cluster.write(leader, "line");
         cluster.loops.runFor(Duration.ofSeconds(1));
-        assertThat(cluster.disk(1).list(SNAPSHOTS)).hasSize(1);
+        assertThat(DataFiles.in(cluster.disk(1), SNAPSHOTS)).hasSize(1);
     }
 
     @Test
@@ -224,7 +224,7 @@ class RaftNodeTest {
         MemoryDisk disk = cluster.disk(away);
         disk.capacityBytes(Long.MAX_VALUE - disk.freeBytes(SNAPSHOTS) + 300_000);
         cluster.loops.runFor(Duration.ofSeconds(5));
-        assertThat(disk.list(SNAPSHOTS)).isEmpty();
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isEmpty();
 
         disk.capacityBytes(Long.MAX_VALUE);
         cluster.await(() -> back.journal().lines().size() == 50, "caught up");
@@ -245,7 +245,7 @@ class RaftNodeTest {
         MemoryDisk disk = cluster.disk(away);
         disk.capacityBytes(Long.MAX_VALUE - disk.freeBytes(SNAPSHOTS) + 600_000);
         cluster.loops.runFor(Duration.ofSeconds(5));
-        assertThat(disk.list(SNAPSHOTS)).isEmpty();
+        assertThat(DataFiles.in(disk, SNAPSHOTS)).isEmpty();
         assertThat(kept.lines()).isEmpty();
 
         disk.capacityBytes(Long.MAX_VALUE);
@@ -288,7 +288,7 @@ class RaftNodeTest {
         Cluster cluster = Cluster.of(1, group -> group.snapshotCount(20).catchUpEntries(5));
         write(cluster, cluster.awaitLeader(), 100);
         cluster.loops.runFor(ONE_TICK);
-        assertThat(cluster.disk(1).list(SNAPSHOTS)).hasSize(1);
+        assertThat(DataFiles.in(cluster.disk(1), SNAPSHOTS)).hasSize(1);
     }
 
     /**
@@ -331,7 +331,7 @@ class RaftNodeTest {
         }
         int broken = 0;
         for (long id : cluster.running.keySet()) {
-            for (String name : cluster.disk(id).list(SNAPSHOTS)) {
+            for (String name : DataFiles.in(cluster.disk(id), SNAPSHOTS)) {
                 cluster.disk(id).breakSector(SNAPSHOTS.resolve(name), 0);
                 broken++;
             }

@@ -108,6 +108,18 @@ public final class Wal implements Closeable {
     }
 
     /**
+     * Like {@link #read}, but the entries stay on the disk.
+     *
+     * @throws IOException as {@link #open} does
+     */
+    public static List<StoredGroup> readLazily(Disk disk, Path directory, WalConfig config,
+            WalIdentity identity) throws IOException {
+        try (LogReader found = LogReader.read(disk, directory, config, identity)) {
+            return found.content().groups();
+        }
+    }
+
+    /**
      * Like {@link #read}, but for one group, whose entries stay on the disk.
      *
      * @throws IOException as {@link #open} does

@@ -100,6 +100,7 @@ public record GroupCreation(GroupData data, Peers peers, LogBursts bursts) {
                 && (data.lossScope().hasRun(stored) || data.remains().showRunOf(stored, 0))) {
             return false;
         }
+        data.lossScope().volumes().tie();
         data.lossScope().declareNew(group);
         return true;
     }

@@ -84,7 +84,7 @@ import java.lang.System.Logger.Level;
  * disk, {@code GroupLoader} then writes the list or the join record. The caller holds the group's lock, and the group does not
  * run. The methods block.
  *
- * @param logIsLost whether the member has run before, and its log is new
+ * @param logIsLost whether the member has had a log, and this run has begun a new one
  */
 public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, boolean logIsLost) {
 
@@ -135,20 +135,14 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         StoredGroup stored = data.stored(group);
         boolean isCorrupt = !wasGivenUp && stored.hardState().isEmpty()
                 && data.remains().areOnlyCorrupt(group);
-        // A recorded loss would also refuse a start from an intact snapshot.
-        if (isCorrupt && !memberFile.has(group) && foundsAlone(config, stored)) {
-            throw cannotBeRepaired(group, ". The group's newest snapshot in "
-                    + data.snapshots().store().directory()
-                    + " is corrupt: if you have an intact copy, or a log that was never compacted, put it back instead,"
-                    + " and open the host again. If the group then elects no leader, recover it");
-        }
         boolean hasRun = wasGivenUp || isCorrupt;
         boolean isGone = hasRun
                 || (stored.hardState().isEmpty() && (logIsLost || memberFile.has(group)));
         if (hasRun) {
             memberFile.add(group);
             memberFile.flush();
-        } else if (stored.lastIndex() == 0) {
+        } else if (stored.lastIndex() == 0
+                || (data.lossScope().volumes().differ() && !LossScope.hasEntries(stored))) {
             data.lossScope().begin(group);
         }
         if (isGone && memberFile.has(group) && foundsAlone(config, stored)) {
@@ -167,7 +161,8 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
                 + " has run before, but its log is gone, and group " + group
                 + " has no other member that could repair this one. If the group runs on other hosts, start"
                 + " the group here with GroupStart.JOIN. Otherwise keep the directories, and restore"
-                + " the group from a backup into new directories" + ending);
+                + " the group from a backup into new directories. Without a backup, start it with GroupStart.JOIN,"
+                + " and export what its state and its newest snapshot still have" + ending);
     }
 
     private static IOException snapshotsOfDestroyed(long group) {

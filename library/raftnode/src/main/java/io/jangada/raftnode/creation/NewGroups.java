@@ -15,12 +15,15 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.MemberFile;
+import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SnapshotMark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -174,7 +177,7 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
      * run. If a leader has appeared since the survey, the member leaves its repair to that leader.
      */
     public CompletableFuture<Bytes> accept(long group, EntryId first, Run run) {
-        return CompletableFuture.supplyAsync(() -> {
+        return maybeTieVolumes(group, run).thenApplyAsync(_ -> {
             Founder own = started.get(group);
             if (own == null || own.group().isStopped()
                     || !run.equals(memberFile.saved().run())) {
@@ -186,6 +189,21 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
             }
             return ACCEPTED;
         }, nodeLoop).thenCompose(this::onceDurable);
+    }
+
+    private CompletableFuture<Void> maybeTieVolumes(long group, Run run) {
+        MixedVolumes volumes = data.lossScope().volumes();
+        if (!volumes.differ() || started.get(group) == null
+                || !run.equals(memberFile.saved().run())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(() -> {
+            try {
+                volumes.tie();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }, fileWork);
     }
 
     /* A crash must not bring the loss back after the operator has seen a success. */

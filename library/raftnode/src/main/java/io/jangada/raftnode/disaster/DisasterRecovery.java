@@ -51,6 +51,7 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
                 || stored.lastIndex() != plan.last().index()) {
             throw outdated(stored.group());
         }
+        data.lossScope().volumes().tie();
         var recovery = new Lineage.Recovery(Generations.of(plan.first().term()), data.memberId(),
                 random.nextLong());
         data.generations().decide(stored.group(),

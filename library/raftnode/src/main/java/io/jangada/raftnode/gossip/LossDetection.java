@@ -109,7 +109,8 @@ public final class LossDetection {
         var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown),
-                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));
+                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings,
+                        scope.volumes(), fileWork));
     }
 
     /** Counts a start of a group. Any thread. */

@@ -10,6 +10,7 @@ import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftMetrics;
 import io.jangada.raftnode.peers.AddressFile;
+import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -23,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of {@code RaftHostBuilder}, which describes them. Immutable. */
 public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
-        Path snapshotDirectory, WalConfig wal, long logDiskBytesMax, DamagedLog damagedLog,
-        Transport transport, int version, int applyThreads, boolean balancesLeaders,
-        boolean tracing, RaftMetrics metrics, EventLoops loops, RandomGenerator random) {
+        Path snapshotDirectory, List<Path> stateDirectories, WalConfig wal, long logDiskBytesMax,
+        DamagedLog damagedLog, Transport transport, int version, int applyThreads,
+        boolean balancesLeaders, boolean tracing, RaftMetrics metrics, EventLoops loops,
+        RandomGenerator random) {
     /** The application's own network if it is {@code plugged} in, and otherwise the options for TCP. */
     public record Transport(@Nullable Network plugged, List<HostPort> listen,
             @Nullable Tls tls,
@@ -42,6 +44,10 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
 
     long memberId() {
         return identity.memberId();
+    }
+
+    Volumes volumes() {
+        return new Volumes(disk, identity, walDirectory, snapshotDirectory, stateDirectories);
     }
 
     Path peersDirectory() {

@@ -98,7 +98,7 @@ public final class LifeCycle {
 
     /** Finds the stored groups. Called once, before the network starts. */
     void open(Wal wal) throws IOException {
-        data.lossScope().open(logStart.logIsLost());
+        data.lossScope().open();
         for (StoredGroup group : wal.groups()) {
             // Earlier releases kept a recovery only in the term.
             data.generations().learn(group.group(), Lineage.ofTerm(group.hardState().term()));

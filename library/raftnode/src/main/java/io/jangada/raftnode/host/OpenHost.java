@@ -45,9 +45,11 @@ import io.jangada.raftnode.repair.LossMark;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.StrayLogs;
+import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.SnapshotSlots;
@@ -131,6 +133,7 @@ public final class OpenHost {
     final BindingsFile bindings;
     final StrayLogs strays;
     final PromiseLedger ledger;
+    final MixedVolumes volumes;
     final LossScope lossScope;
     final LossDetection lossDetection;
     final Introductions introductions;
@@ -149,7 +152,8 @@ public final class OpenHost {
     private volatile boolean isClosingFiles;
 
     private OpenHost(HostSettings from, HostNetwork transport, EventLoop nodeLoop,
-            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record) throws IOException {
+            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record, long nonce,
+            boolean logIsLost) throws IOException {
         settings = from;
         this.transport = transport;
         this.nodeLoop = nodeLoop;
@@ -157,8 +161,8 @@ public final class OpenHost {
         this.record = record;
         long memberId = from.memberId();
         Network network = transport.network();
-        memberFile = new MemberFile(record, from.identity(), from.random().nextLong(), walLoop,
-                nodeLoop, this::fail);
+        memberFile = new MemberFile(record, from.identity(), nonce, walLoop, nodeLoop,
+                this::fail);
         Run run = memberFile.saved().run();
         bindings = new BindingsFile(from.disk(), from.walDirectory(), from.identity());
 
@@ -194,8 +198,9 @@ public final class OpenHost {
                 groups::runs);
 
         Groups<ReportedGroup> voting = groups.view(RunningNode::reported);
+        volumes = new MixedVolumes(from.volumes(), nonce, memberFile, writer::stored);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
-                walLoop, writer::stored, storedMembers::votesAlone);
+                volumes, walLoop, writer::stored, storedMembers::votesAlone);
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
         lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock,
@@ -211,7 +216,7 @@ public final class OpenHost {
         data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
                 from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
         lifeCycle = new LifeCycle(from, transport, groups, new GroupCreation(data, peers, bursts),
-                new LogStart(data, memberFile, bursts, wal.isNew() && run.number() > 1),
+                new LogStart(data, memberFile, bursts, logIsLost),
                 peers, introductions, bursts, fileTasks, this::assemble);
         newGroups = new NewGroups(data, memberFile, formerGroups, peers, questions,
                 groups.view(RunningNode::founder), nodeLoop, fileWork);
@@ -223,7 +228,10 @@ public final class OpenHost {
             JarCheck.requireNetty(); // Before the disk changes, and before any thread starts.
         }
         WalIdentity identity = from.identity();
-        new LossMark(from.disk(), from.walDirectory()).setIfLogIsGone();
+        long nonce = from.random().nextLong();
+        Volumes volumes = from.volumes();
+        boolean hadLog = volumes.haveHadLog();
+        volumes.check(from.wal(), nonce);
         Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
                 from.loops().background()).open(from.damagedLog(), from.peersDirectory());
         HostNetwork transport = null;
@@ -231,6 +239,7 @@ public final class OpenHost {
         List<EventLoop> loops = List.of();
         boolean opened = false;
         try {
+            volumes.maybeMark(nonce);
             SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
                     identity, SNAPSHOTS_RETAINED);
             record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
@@ -244,7 +253,7 @@ public final class OpenHost {
             EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
             loops = List.of(walLoop, nodeLoop);
             OpenHost host = new OpenHost(from, transport, nodeLoop, walLoop, wal, snapshots,
-                    record);
+                    record, nonce, hadLog && wal.isNew());
             loops = host.loops();
             made.set(host);
             host.lifeCycle.open(wal);

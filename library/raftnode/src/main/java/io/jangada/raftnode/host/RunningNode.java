@@ -171,9 +171,12 @@ public final class RunningNode<R> {
         Bindings bindings = new Bindings(id, host.bindings);
         GroupLoader.LogWriter marks = (resets, mark, state) -> host.data.writeNow(id, resets, mark,
                 state);
-        var loaded = new GroupLoader(config, guarded, host.snapshots.store(), marks,
+        var loader = new GroupLoader(config, guarded, host.snapshots.store(), marks,
                 memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
-                host.bursts, bindings, saves == null ? null : saves.root()).load(storage,
+                host.bursts, bindings, saves == null ? null : saves.root());
+        var loaded = host.volumes.separates(host.writer.stored(id))
+                ? loader.loadNeither(storage, agreement)
+                : loader.load(storage,
                         sets == null ? GroupLoader.FileRestore.NONE : sets::recover, agreement);
         AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),

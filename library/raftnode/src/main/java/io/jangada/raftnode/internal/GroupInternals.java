@@ -6,6 +6,7 @@ import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.StateMachine;
@@ -21,6 +22,7 @@ import io.jangada.raftnode.status.internal.DirectoryProbe;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,9 +34,11 @@ import java.util.function.Predicate;
  * blocks.
  */
 public final class GroupInternals {
-    /** The method is not public, because it would then be API. Code of the same module may still look it up. */
-    private static final Method RUNNING = runningMethod(RaftNode.class);
-    private static final Method RUNNING_HOST = runningMethod(RaftHost.class);
+    /** The methods are not public, because they would then be API. Code of the same module may still look them up. */
+    private static final Method RUNNING = method(RaftNode.class, "running");
+    private static final Method RUNNING_HOST = method(RaftHost.class, "running");
+    private static final Method STATE_DIRECTORIES = method(RaftHostBuilder.class,
+            "stateDirectories", List.class);
 
     private final RunningNode<?> node;
 
@@ -42,9 +46,9 @@ public final class GroupInternals {
         this.node = node;
     }
 
-    private static Method runningMethod(Class<?> type) {
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
         try {
-            Method method = type.getDeclaredMethod("running");
+            Method method = type.getDeclaredMethod(name, parameters);
             method.setAccessible(true);
             return method;
         } catch (NoSuchMethodException missing) {
@@ -57,14 +61,19 @@ public final class GroupInternals {
         return new GroupInternals((RunningNode<?>) invoke(RUNNING, node));
     }
 
-    private static Object invoke(Method method, Object target) {
+    private static Object invoke(Method method, Object target, Object... arguments) {
         try {
-            return method.invoke(target);
+            return method.invoke(target, arguments);
         } catch (ReflectiveOperationException failed) {
             throw failed.getCause() instanceof RuntimeException cause
                     ? cause
                     : new IllegalStateException(failed);
         }
+    }
+
+    /** Lets the host tie the {@code directories} of a persistent state to its own. Each start must name the same directories. */
+    public static void tieStateDirectories(RaftHostBuilder host, List<Path> directories) {
+        Object _ = invoke(STATE_DIRECTORIES, host, directories);
     }
 
     /** The sessions of {@code node} for clients in other processes. */

@@ -25,8 +25,12 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.LossMark;
+import io.jangada.raftnode.repair.LossScope;
+import io.jangada.raftnode.repair.MarkerFiles;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.repair.MixedVolumes;
+import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.SnapshotStore;
@@ -35,14 +39,11 @@ import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
-import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,9 +51,15 @@ import java.util.stream.Stream;
  *
  * @param walDirectory only {@link #makeSoleVoter} writes there; the caller keeps the host from starting
  * @param snapshotDirectory opened as at a start, which deletes incomplete files and renames damaged ones
+ * @param stateDirectories the further directories that have the host's marker
  */
 public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
-        Path snapshotDirectory) {
+        Path snapshotDirectory, List<Path> stateDirectories) {
+
+    /** A host without further directories. */
+    public StoppedHost(Disk disk, WalIdentity identity, Path walDirectory, Path snapshotDirectory) {
+        this(disk, identity, walDirectory, snapshotDirectory, List.of());
+    }
 
     /** The caller's step between the checks and the first change. */
     public interface Decision {
@@ -88,17 +95,42 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     /** Says so if the host has run before, but has no segment of a log. Changes nothing. */
     public Optional<String> lostLog() throws IOException {
-        boolean isLost = !SegmentNames.hasSegment(disk, walDirectory)
-                && !disk.list(AddressFile.directoryBeside(snapshotDirectory)).isEmpty();
-        return isLost
-                ? Optional.of("this member has run before, but " + walDirectory + " has no log")
-                : Optional.empty();
+        return volumes().lostLog();
     }
 
-    /** Records durably that this host has lost data. Its member then needs a repair in each group that starts without a log. */
-    public void markLoss() throws IOException {
-        disk.createDirectories(walDirectory);
-        new LossMark(disk, walDirectory).set();
+    /** Says so if the directories have different markers. Changes nothing. */
+    public Optional<String> foreignVolume() throws IOException {
+        return volumes().mismatch().map(why -> why + ". " + Volumes.ADVICE);
+    }
+
+    /** Whether the files that are left show a group in which this member alone votes. Reads the whole log, and changes nothing. */
+    public boolean hasNobodyToRepairIt() throws IOException {
+        return volumes().showOnlyVoter(WalConfig.DEFAULT);
+    }
+
+    /** Whether {@code group} had other members, such as learners, after its last change. Changes nothing. */
+    public boolean hadOthers(long group) {
+        return new AddressFile(disk, AddressFile.directoryBeside(snapshotDirectory), group).read()
+                .stream().anyMatch(one -> one.id() != identity.memberId());
+    }
+
+    /** Ties the directories with a new marker, once a tool has written or chosen the member's data. */
+    public void mark(long random) throws IOException {
+        volumes().replaceMarker(random);
+    }
+
+    /** Whether {@code name} is the name of a marker's file. */
+    public static boolean isMarker(String name) {
+        return MarkerFiles.isMarker(name);
+    }
+
+    /** Gives the marker of {@code from} to {@code emptied}, whose content the member itself has set aside. */
+    public static void copyMarker(Disk disk, Path from, Path emptied) throws IOException {
+        new MarkerFiles(disk, from).copyTo(emptied);
+    }
+
+    private Volumes volumes() {
+        return new Volumes(disk, identity, walDirectory, snapshotDirectory, stateDirectories);
     }
 
     /**
@@ -116,12 +148,6 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         long lastIndex = readLog(group).map(StoredGroup::lastIndex).orElse(0L);
         // In this order: the rescue of an intact log must not depend on the member's record.
         return lastIndex <= Generations.BOOTSTRAP.index() && awaitsRepair(group);
-    }
-
-    /** The members of {@code group} after its last change; empty if they never changed, or the address file is lost. Changes nothing. */
-    public Set<Long> changedMembers(long group) {
-        return new AddressFile(disk, AddressFile.directoryBeside(snapshotDirectory), group).read()
-                .stream().map(Member::id).collect(Collectors.toSet());
     }
 
     /**
@@ -178,6 +204,19 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         if (!hasLog(group) || hasLostAll(group)) {
             throw new IOException("the member has no log in " + walDirectory
                     + "; check that this is the member's WAL directory");
+        }
+        requireOwnVolumes(group);
+    }
+
+    /** Throws if {@code group} has entries that may not belong to the snapshots and the state. Changes nothing. */
+    public void requireOwnVolumes(long group) throws IOException {
+        Optional<String> foreign = foreignVolume();
+        boolean isMixed = foreign.isPresent()
+                || (MixedVolumes.haveMixedLogs(volumes()) && awaitsRepair(group));
+        if (isMixed && readLog(group).filter(LossScope::hasEntries).isPresent()) {
+            throw new IOException(foreign.orElse("the log in " + walDirectory
+                    + " does not belong to this member's state, and the repair has not finished:"
+                    + " use a different member's data"));
         }
     }
 

@@ -203,6 +203,20 @@ public final class GroupLoader {
                 lacksState);
     }
 
+    /**
+     * Like {@link #load}, for a log that may not belong to the state. Uses neither, and writes nothing: the member waits for a leader's
+     * snapshot.
+     */
+    public Loaded loadNeither(GroupStorage storage, Agreement agreement) throws IOException {
+        readLog();
+        AppliedState _ = machine.recover();
+        lacksState = true;
+        moveTo(true, SnapshotMark.NONE);
+        agreement.recovered(mark.id(), lastIndex);
+        fill(storage, AppliedState.NONE, agreement);
+        return new Loaded(storage, AppliedState.NONE, ownBinding(), lacksState);
+    }
+
     /* Before the entry that has bound this log, the member would take the place of its former log. A log without that entry is not the bound one. */
     private long ownBinding() {
         if (host == null) {

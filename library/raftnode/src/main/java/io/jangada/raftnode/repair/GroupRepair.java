@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  */
 public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effects, Fence fence,
         VotingRight votingRight, Rejoin rejoin, Bindings bindings,
-        Executor fileWork) implements GroupPart {
+        MixedVolumes volumes, Executor fileWork) implements GroupPart {
 
     private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -101,6 +101,9 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         long token = votingRight.state() == VotingRight.State.REPAIRED ? votingRight.token() : 0;
         fileWork.execute(() -> {
             try {
+                if (token != 0) {
+                    volumes.tie();
+                }
                 bindings.save();
                 inbox.post(new GroupEvent.BindingsSaved(token, true));
             } catch (IOException failed) {

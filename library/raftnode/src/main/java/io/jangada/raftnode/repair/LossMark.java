@@ -2,21 +2,12 @@
 package io.jangada.raftnode.repair;
 
 import io.jangada.wal.disk.Disk;
-import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** An empty file in the log's {@code directory}, which says that this host has lost data at some time. All methods block. Immutable. */
 public record LossMark(Disk disk, Path directory) {
     private static final String FILE = "lost-data";
-
-    /** Sets the mark if the member has run before, and has no log. Call this before the log opens: a new log would hide the loss. */
-    public void setIfLogIsGone() throws IOException {
-        if (disk.exists(directory.resolve(MemberRecord.FILE))
-                && !SegmentNames.hasSegment(disk, directory)) {
-            set();
-        }
-    }
 
     boolean isLogSetAside() throws IOException {
         return disk.list(directory).stream().anyMatch(name -> name.endsWith(".wal.damaged"));

@@ -28,6 +28,7 @@ public final class LossScope {
 
     private final MemberFile file;
     private final LossMark mark;
+    private final MixedVolumes volumes;
     private final Executor walLoop;
     private final Supplier<List<StoredGroup>> stored;
     private final Predicate<StoredGroup> votesAlone;
@@ -45,19 +46,25 @@ public final class LossScope {
      * @param stored the groups in this host's log
      * @param votesAlone whether this member is the only voter of a stored group; may block
      */
-    public LossScope(MemberFile file, LossMark mark, Executor walLoop,
+    public LossScope(MemberFile file, LossMark mark, MixedVolumes volumes, Executor walLoop,
             Supplier<List<StoredGroup>> stored, Predicate<StoredGroup> votesAlone) {
         this.file = file;
         this.mark = mark;
+        this.volumes = volumes;
         this.walLoop = walLoop;
         this.stored = stored;
         this.votesAlone = votesAlone;
     }
 
+    /** The host's volumes. If their markers differ, that is a loss too. */
+    public MixedVolumes volumes() {
+        return volumes;
+    }
+
     /** Reads what the disk says of earlier losses. Called once, before any group starts. Blocks. */
-    public void open(boolean logIsLost) throws IOException {
+    public void open() throws IOException {
         boolean isMarked = mark.isSet();
-        boolean hasEverLostData = isMarked || logIsLost || mark.isLogSetAside()
+        boolean hasEverLostData = isMarked || mark.isLogSetAside()
                 || !file.saved().lostRuns.isEmpty();
         lastLoss = hasEverLostData ? Found.EARLIER : Found.NEVER;
         if (hasEverLostData && !isMarked) {
@@ -150,7 +157,7 @@ public final class LossScope {
     }
 
     private boolean coversBeginning(long group) {
-        return lastLoss != Found.NEVER && !newGroups.contains(group);
+        return (lastLoss != Found.NEVER || volumes.differ()) && !newGroups.contains(group);
     }
 
     /**
@@ -173,13 +180,14 @@ public final class LossScope {
                 || file.saved().losses.getOrDefault(log.group(), false);
     }
 
-    static boolean hasEntries(StoredGroup log) {
+    /** Whether {@code log} has more than the start of its group. */
+    public static boolean hasEntries(StoredGroup log) {
         return Generations.isPastStart(new EntryId(log.mark().id().term(), log.lastIndex()));
     }
 
     /**
      * Takes the word of the program, or of a recovery in place, that this generation of {@code group} has never run. A peer that remembers
-     * a promise in it still proves a loss.
+     * a promise in it still proves a loss. The caller has {@linkplain MixedVolumes#tie tied} the volumes.
      */
     public void declareNew(long group) {
         newGroups.add(group);

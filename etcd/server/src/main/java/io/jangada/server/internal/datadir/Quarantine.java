@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.datadir;
 
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.wal.Wal;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * REBUILDS                                                            NONE, at a start whose state has this member
  * UNPROVEN                                                            NONE, once the hash equals the others'
  * </pre>
+ *
+ * <p>An emptied directory gets the member's marker back. Otherwise it would look like a missing volume.
  */
 public final class Quarantine implements RebuildSteps {
     private static final Logger LOGGER = LoggerFactory.getLogger(Quarantine.class);
@@ -129,6 +132,8 @@ public final class Quarantine implements RebuildSteps {
             int segments = new FileDisk().exists(walDirectory)
                     ? Wal.setAside(new FileDisk(), walDirectory)
                     : 0;
+            StoppedHost.copyMarker(new FileDisk(), walDirectory, directory.resolve("db"));
+            StoppedHost.copyMarker(new FileDisk(), walDirectory, directory.resolve("snap"));
             LOGGER.warn(
                     "this member's state and log are set aside (its database and WAL were renamed). The member"
                             + " will rebuild its data from the other"
@@ -142,6 +147,7 @@ public final class Quarantine implements RebuildSteps {
     @Override
     public void setStateAside(Map<Long, List<String>> urls) throws IOException {
         setAside("db");
+        StoppedHost.copyMarker(new FileDisk(), directory.resolve("snap"), directory.resolve("db"));
         LOGGER.warn(
                 "the state is set aside and will be rebuilt from snapshots and log, here or on other members"
                         + " directory={} hint=\"{}\"",

@@ -17,6 +17,7 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Opens the state and the log of a member that does not run. Each method blocks. */
 public final class StoredMember {
@@ -41,9 +42,14 @@ public final class StoredMember {
     /** The member's log and snapshots on {@code disk}. */
     public static StoppedHost host(Disk disk, ServerConfig config,
             DataDirectory.Identity identity) {
-        return new StoppedHost(disk,
-                new WalIdentity(identity.clusterId(), identity.memberId()), config.walDir(),
-                config.dataDir().resolve("member").resolve("snap"));
+        return host(disk, config.dataDir().resolve("member"), config.walDir(), identity);
+    }
+
+    /** The log in {@code walDir}, and the snapshots and the database in the directory {@code member}. */
+    public static StoppedHost host(Disk disk, Path member, Path walDir,
+            DataDirectory.Identity identity) {
+        return new StoppedHost(disk, new WalIdentity(identity.clusterId(), identity.memberId()),
+                walDir, member.resolve("snap"), List.of(member.resolve("db")));
     }
 
     /** Throws if {@code store} says that the cluster has removed the member {@code self}. */

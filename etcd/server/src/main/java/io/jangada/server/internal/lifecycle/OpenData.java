@@ -7,6 +7,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.Applier;
@@ -28,9 +29,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The second step of a start: the data directory, the state and the log. For the starting thread, which it blocks. */
 final class OpenData {
+    private static final Logger LOGGER = LoggerFactory.getLogger(OpenData.class);
+
     private final SharedParts shared;
     private final ServerConfig config;
     private final Tuning tuning;
@@ -57,11 +62,24 @@ final class OpenData {
                 shared.restrictions(), shared.ending());
         room = new StateRoom(
                 () -> shared.ending().rebuild(RebuildReason.stuck(identity.memberId())));
+        checkVolumes();
         store = openState();
         peerUrls = repair.peerUrls();
         followMembers();
         beganEmpty = isEmpty();
         host = openLog();
+    }
+
+    /* A member that rebuilds may have set its log aside on purpose. */
+    private void checkVolumes() throws StartException, IOException {
+        if (rebuild.step() != Quarantine.Step.NONE) {
+            return;
+        }
+        StoppedHost files = StoredMember.host(home.disk(), config, identity);
+        StateRepair.requireVolumes(files);
+        files.lostLog().ifPresent(why -> LOGGER.error("the WAL is missing reason=\"{}\" hint=\"{}\"",
+                why, "a leader will repair this member. If the other members cannot elect one, stop this member,"
+                        + " and put its whole WAL directory back"));
     }
 
     private MvccStore openState() throws StartException, IOException {
@@ -75,10 +93,6 @@ final class OpenData {
             ScriptMessages.removed(identity.memberId());
             throw removed;
         }
-        var missingLog = new MissingLog(StoredMember.host(home.disk(), config, identity), identity,
-                rebuild.step(), StateRepair.storedPeerUrls(state).keySet());
-        missingLog.refuseIfAlone();
-        missingLog.maybeRecord();
         EmptyState.begin(state, home.disk(), config.walDir(),
                 new WalIdentity(identity.clusterId(), identity.memberId()),
                 rebuild.isStateReplaced());
@@ -100,6 +114,8 @@ final class OpenData {
                 .walDirectory(config.walDir()).loops(shared.threads())
                 .metrics(shared.metrics().raft()).logDiskBytesMax(shared.options().walBytesMax())
                 .tracing(true).version(tuning.stateVersion());
+        GroupInternals.tieStateDirectories(builder,
+                StoredMember.host(home.disk(), config, identity).stateDirectories());
         return shared.teardown()
                 .ownHost(repair.open(tuning.host(home.equip(builder, shared.member()))));
     }

@@ -10,6 +10,7 @@ import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.internal.admission.Restrictions;
 import io.jangada.server.internal.apply.Members;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -134,6 +136,24 @@ final class StateRepair {
                 + ". This member knows no other member that could repair it, so put the missing files back."
                 + " If they are lost and other members accept writes, remove this member and add it again."
                 + " Otherwise recover from quorum loss if another member has the data, or restore a backup");
+    }
+
+    /** Says so if {@code files} have lost their log, or come from different starts. Changes nothing. */
+    static Optional<String> lostVolume(StoppedHost files) throws IOException {
+        return Stream.concat(files.lostLog().stream(), files.foreignVolume().stream())
+                .reduce((log, markers) -> log + ", and " + markers);
+    }
+
+    /**
+     * Throws if the only voter has {@linkplain #lostVolume lost a volume}. Changes nothing. If it has only lost its log, and has a learner, it
+     * may start and wait: its state can then found a new cluster.
+     */
+    static void requireVolumes(StoppedHost files) throws StartException, IOException {
+        Optional<String> lost = lostVolume(files);
+        if (lost.isPresent() && files.hasNobodyToRepairIt()
+                && (files.foreignVolume().isPresent() || !files.hadOthers(DataDirectory.GROUP))) {
+            throw irreparableMismatch(lost.get());
+        }
     }
 
     static boolean isAlone(Map<Long, List<String>> peerUrls) {

@@ -81,11 +81,17 @@ final class StoredData {
     private void checkLog(Map<Long, List<String>> stored) throws StartException, IOException {
         StoppedHost host = StoredMember.host(config, identity);
         try {
-            if (lastApplied.isPresent()) {
+            Optional<String> lostVolume = StateRepair.lostVolume(host);
+            if (lostVolume.isPresent()) {
+                if (quarantine.step() == Step.NONE) {
+                    StateRepair.requireVolumes(host);
+                }
+                boolean _ = host.hasLog(DataDirectory.GROUP);
+                losses.add(StateRepair.MISMATCH + lostVolume.get());
+            } else if (lastApplied.isPresent()) {
                 checkFit(host, stored);
             } else {
                 boolean _ = host.hasLog(DataDirectory.GROUP);
-                host.lostLog().ifPresent(losses::add);
             }
             if (host.awaitsRepair(DataDirectory.GROUP)) {
                 losses.add("this member has lost data and does not vote until a leader repairs it");
@@ -102,7 +108,6 @@ final class StoredData {
     private void checkFit(StoppedHost host, Map<Long, List<String>> stored)
             throws StartException, IOException {
         EntryId applied = lastApplied.orElseThrow();
-        new MissingLog(host, identity, quarantine.step(), stored.keySet()).refuseIfAlone();
         Optional<String> mismatch = host.mismatch(DataDirectory.GROUP, applied);
         if (mismatch.isEmpty()) {
             return;

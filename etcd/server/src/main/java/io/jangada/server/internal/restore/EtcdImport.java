@@ -3,11 +3,13 @@ package io.jangada.server.internal.restore;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.datadir.RenameLock;
+import io.jangada.server.internal.datadir.StoredMember;
 import io.jangada.server.internal.etcdfiles.EtcdLog;
 import io.jangada.server.internal.sizes.Sizes;
 import io.jangada.wal.Wal;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,6 +186,7 @@ public final class EtcdImport {
         for (Path file : DirectoryMove.contents(places.walDir())) {
             String name = DirectoryMove.name(file);
             boolean isJangadas = name.equals("member") || name.endsWith(".segments")
+                    || StoppedHost.isMarker(name)
                     || (name.endsWith(".wal") && !EtcdLog.isFile(name));
             if (isJangadas
                     || (file.equals(places.keptLog()) && !ImportPlaces.etcdLog(file).isEmpty())) {
@@ -203,6 +207,8 @@ public final class EtcdImport {
                     etcd.writeState(store);
                 }
                 writeLog(places.logIn(made), directory.identity(), etcd);
+                StoredMember.host(disk, made, places.logIn(made), directory.identity())
+                        .mark(new SecureRandom().nextLong());
                 disk.syncDirectory(made);
             }
             DirectoryMove.rename(made, imported);

@@ -94,7 +94,7 @@ public final class ForcedCluster {
                     quarantine.isStateReplaced());
             uncommittedCount = host.makeSoleVoter(WalConfig.DEFAULT, DataDirectory.GROUP,
                     new Applier(store, identity.members(), new ApplyObserver() {}),
-                    () -> decide(data));
+                    () -> decide(data, host));
         }
         data.replace(data.identity().forcing(false));
         LOGGER.warn("forced a new cluster with this member alone: remove --force-new-cluster before"
@@ -121,11 +121,14 @@ public final class ForcedCluster {
         }
     }
 
-    private static void decide(DataDirectory data) throws IOException {
+    private static void decide(DataDirectory data, StoppedHost host) throws IOException {
         DataDirectory.Identity identity = data.identity();
         if (!identity.isForcing()) {
             data.replace(identity.with(identity.origin().forced(new SecureRandom().nextLong()))
                     .forcing(true));
+        }
+        if (host.foreignVolume().isPresent()) { // The log has no entries, and the operator gives up the missing one.
+            host.mark(new SecureRandom().nextLong());
         }
     }
 }

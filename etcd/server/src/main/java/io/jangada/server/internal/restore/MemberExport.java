@@ -63,6 +63,8 @@ public final class MemberExport {
         DirectoryLock lock = lock(directory, config);
         try (lock) {
             Quarantine.recorded(directory).requireReliableState();
+            StoredMember.host(config, DataDirectory.read(config.dataDir()))
+                    .requireOwnVolumes(DataDirectory.GROUP);
             try (MemberCopy copy = MemberCopy.of(directory, file.toAbsolutePath());
                     DataDirectory data = DataDirectory.open(copy.dataDir(),
                             () -> DataDirectory.Identity.of(config))) {

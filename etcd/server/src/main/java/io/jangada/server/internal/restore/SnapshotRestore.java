@@ -3,6 +3,7 @@ package io.jangada.server.internal.restore;
 
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.rocksdb.RocksBackend;
+import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
@@ -12,6 +13,7 @@ import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.datadir.RenameLock;
+import io.jangada.server.internal.datadir.StoredMember;
 import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import io.jangada.server.internal.sizes.Sizes;
 import io.jangada.server.internal.text.StartErrors;
@@ -24,6 +26,7 @@ import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -154,7 +157,7 @@ public final class SnapshotRestore {
     private boolean hasUnusedLog() throws IOException {
         List<Path> files = contents(walDir);
         return !files.isEmpty() && files.stream().map(DirectoryMove::name)
-                .allMatch(OF_AN_UNUSED_LOG.asMatchPredicate());
+                .allMatch(OF_AN_UNUSED_LOG.asMatchPredicate().or(StoppedHost::isMarker));
     }
 
     private void fill(SnapshotFile file, DataDirectory.Identity identity) throws IOException {
@@ -168,6 +171,8 @@ public final class SnapshotRestore {
                 new WalIdentity(identity.clusterId(), identity.memberId())).wal()) {
             restored.writeLog(wal, DataDirectory.GROUP);
         }
+        StoredMember.host(disk, member, unfinishedWalDir(), identity)
+                .mark(new SecureRandom().nextLong());
         disk.syncDirectory(member);
     }
 

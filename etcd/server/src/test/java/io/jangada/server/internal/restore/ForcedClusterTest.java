@@ -247,7 +247,7 @@ class ForcedClusterTest {
 
             ForcedCluster.begin(config);
 
-            assertThat(directory).isEmptyDirectory();
+            assertThat(directory).isDirectoryNotContaining("glob:**.snap*");
         }
     }
 

@@ -1,0 +1,109 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.disk.Disk;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the data of {@link Volumes} with different markers apart, on an open host.
+ *
+ * <p>The host cannot tell which volume is the wrong one, and all members may lack a volume at once. So it changes no marker, and records no
+ * loss in a log that has entries. Such a log is only {@linkplain #separates kept from the state}, and its member does not vote. If the right
+ * volumes come back, the member is whole again.
+ *
+ * <p>That ends when the first repair begins to change files. The host then records a loss for each group, and {@linkplain #tie ties} the
+ * directories with a new marker. A hidden volume that returns later is therefore foreign, whichever one it is. The other groups' logs still
+ * do not belong to their states. The empty file {@code mixed-volumes} says so until the last loss is repaired.
+ *
+ * <p>Thread-safe: {@link #tie} takes a lock, and the other methods read volatile flags.
+ */
+public final class MixedVolumes {
+    private static final Logger LOGGER = System.getLogger(MixedVolumes.class.getName());
+    private static final String FILE = "mixed-volumes";
+
+    private final Volumes volumes;
+    private final long random;
+    private final MemberFile file;
+    private final Supplier<List<StoredGroup>> stored;
+    /* Written under the lock, read by any thread. */
+    private volatile boolean differ;
+    private volatile boolean haveMixedLogs;
+
+    /**
+     * Reads the markers. Blocks.
+     *
+     * @param random becomes the new marker
+     * @param stored the groups in this host's log
+     */
+    public MixedVolumes(Volumes volumes, long random, MemberFile file,
+            Supplier<List<StoredGroup>> stored) throws IOException {
+        this.volumes = volumes;
+        this.random = random;
+        this.file = file;
+        this.stored = stored;
+        Optional<String> mismatch = volumes.mismatch();
+        differ = mismatch.isPresent();
+        mismatch.ifPresent(why -> LOGGER.log(Level.ERROR,
+                why + ". This member does not vote until a leader has repaired it. If the other members cannot"
+                        + " elect one, stop this member. " + Volumes.ADVICE));
+        haveMixedLogs = haveMixedLogs(volumes);
+        if (haveMixedLogs && file.saved().losses.isEmpty()) {
+            volumes.disk().delete(flag(volumes));
+            volumes.disk().syncDirectory(volumes.walDirectory());
+            haveMixedLogs = false;
+        }
+    }
+
+    /** Whether the log of a group with a loss may come from another volume than its state, although the markers match. Blocks. */
+    public static boolean haveMixedLogs(Volumes volumes) throws IOException {
+        return volumes.disk().exists(flag(volumes));
+    }
+
+    private static Path flag(Volumes volumes) {
+        return volumes.walDirectory().resolve(FILE);
+    }
+
+    /** Whether the markers differ. */
+    public boolean differ() {
+        return differ;
+    }
+
+    /** Whether {@code log} has entries that may not belong to the group's snapshots and state. Then neither may be loaded. */
+    public boolean separates(StoredGroup log) {
+        return LossScope.hasEntries(log) && (differ || (haveMixedLogs && file.has(log.group())));
+    }
+
+    /**
+     * Gives up the missing volumes, if the markers differ. Call this before a repair or a new group changes a file. Blocks; not for the loops.
+     *
+     * @throws IOException if the disk fails or is full; the call may be repeated
+     */
+    public synchronized void tie() throws IOException {
+        if (!differ) {
+            return;
+        }
+        List<StoredGroup> logs = stored.get().stream().filter(log -> log.lastIndex() > 0).toList();
+        logs.forEach(log -> file.add(log.group()));
+        file.flush();
+        if (!file.mayLackLosses()
+                && !logs.stream().allMatch(log -> file.saved().losses.containsKey(log.group()))) {
+            throw new IOException("cannot record the loss of a volume in " + file.path()
+                    + ": check the disk and its free space");
+        }
+        Disk disk = volumes.disk();
+        if (logs.stream().anyMatch(LossScope::hasEntries) && !haveMixedLogs(volumes)) {
+            disk.create(flag(volumes)).close();
+        }
+        new LossMark(disk, volumes.walDirectory()).set(); // This makes both names durable.
+        haveMixedLogs = haveMixedLogs(volumes);
+        volumes.replaceMarker(random);
+        differ = false;
+    }
+}

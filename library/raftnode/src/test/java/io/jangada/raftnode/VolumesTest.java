@@ -1,0 +1,400 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode;
+
+import static io.jangada.raftnode.GroupStart.NEW;
+import static io.jangada.raftnode.Hosts.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.jangada.raftnode.repair.Volumes;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.DiskCall;
+import io.jangada.wal.disk.DiskError;
+import io.jangada.wal.disk.DiskFault;
+import io.jangada.wal.disk.DiskFaults;
+import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.disk.Tear;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Members whose volumes are missing, late, or from another start. */
+class VolumesTest {
+    private static final long[] ALL = {1, 2, 3};
+
+    private final Hosts hosts = new Hosts(3);
+
+    enum Volume {
+        LOG("wal"), HOST("snap", "peers");
+
+        @SuppressWarnings("ImmutableEnumChecker") // An immutable list.
+        private final List<Path> directories;
+
+        Volume(String... names) {
+            directories = List.of(names).stream().map(Path.of("/member")::resolve).toList();
+        }
+    }
+
+    VolumesTest() throws IOException {}
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyVoterIsRefusedUntilItsVolumeIsBack(Volume volume) throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "early");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        hosts.write(1, 1, "late");
+        MemoryDisk whole = stop(1);
+        mount(1, volume, new MemoryDisk());
+        long operations = disk(1).operations();
+
+        assertThatIOException().isThrownBy(() -> hosts.open(1)).withMessageContainingAll(
+                "do not belong together", "has no marker", "Mount the right volumes");
+
+        assertThat(disk(1).operations()).isEqualTo(operations);
+        mount(1, volume, whole);
+        start(1, 1);
+        hosts.awaitLines(1, 1, "early", "late");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyVoterRefusesTheVolumeOfAnotherStart(Volume volume) throws IOException {
+        MemoryDisk stray = historyOfAnotherStart(1);
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "true");
+        stop(1);
+
+        mount(1, volume, stray);
+
+        assertThatIOException().isThrownBy(() -> hosts.open(1))
+                .withMessageContaining("do not belong together");
+    }
+
+    @Test
+    void onlyVoterRefusesABackupThatWasCopiedOverAnotherHistory() throws IOException {
+        MemoryDisk backup = historyOfAnotherStart(1);
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "used");
+        stop(1);
+
+        mount(1, Volume.LOG, backup);
+        copy(1, Volume.HOST, backup);
+
+        assertThatIOException().isThrownBy(() -> hosts.open(1))
+                .withMessageMatching(".*snap has the marker \\w+ and \\w+.*");
+    }
+
+    @Test
+    void adviceLetsAnOnlyVoterReplayItsLogWithoutItsSnapshots() throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "kept");
+        stop(1);
+        mount(1, Volume.HOST, new MemoryDisk());
+        assertThatIOException().isThrownBy(() -> hosts.open(1))
+                .withMessageContaining("delete the files *.marker");
+
+        deleteMarkers(1);
+
+        start(1, 1);
+        hosts.awaitLines(1, 1, "kept");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allMembersAreWholeOnceTheirVolumesAreBack(Volume volume) throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(1, 1, "kept");
+        List<MemoryDisk> whole = List.of(stop(1), stop(2), stop(3));
+        for (long id : ALL) {
+            mount(id, volume, new MemoryDisk());
+        }
+        for (int boot = 0; boot < 2; boot++) {
+            for (long id : ALL) {
+                start(id, ALL);
+            }
+            hosts.pause();
+            for (long id : ALL) {
+                assertThat(hosts.node(id, 1).status().votes()).isFalse();
+            }
+            for (long id : ALL) {
+                stop(id);
+            }
+        }
+
+        for (long id : ALL) {
+            mount(id, volume, whole.get((int) id - 1));
+            start(id, ALL);
+        }
+
+        hosts.write(1, 1, "next");
+        for (long id : ALL) {
+            hosts.awaitVote(id, 1);
+            hosts.awaitLines(id, 1, "kept", "next");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void memberIsRepairedAndAgainWhenItsHiddenVolumeReturns(Volume volume) throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(1, 1, "a");
+        MemoryDisk hidden = stop(3);
+        mount(3, volume, new MemoryDisk());
+
+        start(3, ALL);
+        hosts.awaitVote(3, 1);
+        hosts.write(3, 1, "b");
+        stop(3);
+        assertThat(mismatch(disk(3))).isEmpty();
+
+        mount(3, volume, hidden);
+        assertThat(mismatch(disk(3))).isPresent();
+        start(3, ALL);
+        assertThat(hosts.journal(3, 1).lines()).isEmpty();
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "a", "b");
+        assertThat(mismatch(stop(3))).isEmpty();
+    }
+
+    /* Both histories have the same terms, and the true log reaches the stray state. Only the marker tells them apart. */
+    @Test
+    void logIsNotAppliedToTheStateOfAnotherStart() throws IOException {
+        Journal stray = new Journal().keepState();
+        MemoryDisk strayDisk = historyOfAnotherStart(stray, ALL);
+        hosts.begin(1, ALL);
+        hosts.write(1, 1, "true");
+        hosts.write(1, 1, "later");
+        hosts.awaitLines(3, 1, "true", "later");
+        stop(3);
+        mount(3, Volume.HOST, strayDisk);
+
+        hosts.open(3);
+        hosts.start(3, config(1, NEW, ALL), stray);
+
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "true", "later");
+    }
+
+    @Test
+    void repairOfOneGroupKeepsTheOtherGroupsLogFromItsState() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.begin(2, ALL);
+        hosts.write(1, 1, "a");
+        hosts.write(3, 2, "b");
+        hosts.write(3, 2, "c");
+        stop(3);
+        mount(3, Volume.HOST, new MemoryDisk());
+        start(3, ALL);
+        hosts.awaitVote(3, 1);
+        hosts.stop(2, 2);
+        assertThat(mismatch(stop(3))).isEmpty();
+
+        start(3, ALL);
+        hosts.start(3, config(2, NEW, ALL));
+        hosts.awaitVote(3, 1);
+
+        assertThat(hosts.node(3, 2).status().votes()).isFalse();
+        assertThat(hosts.journal(3, 2).lines()).isEmpty();
+        assertThat(disk(3).list(Path.of("/member/wal"))).contains("mixed-volumes");
+    }
+
+    @Test
+    void newGroupOnAHostWithoutItsVolumeWaitsUntilItIsDeclaredNew() throws IOException {
+        stop(1);
+        mount(1, Volume.HOST, new MemoryDisk());
+        hosts.open(1);
+        hosts.begin(1, 1, 2);
+        hosts.pause();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+
+        hosts.stop(1, 1);
+        assertThat(hosts.host(1).declareNew(1)).isTrue();
+
+        assertThat(mismatch(disk(1))).isEmpty();
+        hosts.start(1, config(1, NEW, 1, 2));
+        hosts.write(1, 1, "a");
+    }
+
+    @Test
+    void crashDuringTheFirstStartIsNoLoss() throws IOException {
+        stop(1);
+        crashAtEachWriteOfAStart(new MemoryDisk());
+    }
+
+    @Test
+    void crashDuringTheFirstStartAfterAnUpgradeIsNoLoss() throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "kept");
+        stop(1);
+        deleteMarkers(1);
+
+        crashAtEachWriteOfAStart(disk(1).copy(), "kept");
+    }
+
+    @Test
+    void lateLogAtTheFirstStartAfterAnUpgradeIsCuredByItsVolume() throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "early");
+        hosts.cluster.result(hosts.node(1, 1).takeSnapshot());
+        hosts.write(1, 1, "late");
+        stop(1);
+        deleteMarkers(1);
+        MemoryDisk whole = disk(1).copy();
+        mount(1, Volume.LOG, new MemoryDisk());
+
+        assertThatIOException().isThrownBy(() -> start(1, 1))
+                .withMessageContaining("its log is gone");
+        stop(1);
+        assertThatIOException().isThrownBy(() -> start(1, 1))
+                .withMessageContaining("do not belong together");
+
+        mount(1, Volume.LOG, whole);
+        start(1, 1);
+        hosts.awaitLines(1, 1, "early", "late");
+    }
+
+    @Test
+    void memberThatAnEarlierReleaseHasRepairedOnANewVolumeKeepsTheWrites() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(3, 1, "kept");
+        stop(3);
+        deleteMarkers(3, Volume.LOG);
+
+        start(3, ALL);
+
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "kept");
+        assertThat(mismatch(stop(3))).isEmpty();
+    }
+
+    @Test
+    void upgradeOnAFullDiskMarksAtALaterStart() throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "kept");
+        stop(1);
+        deleteMarkers(1);
+        disk(1).faults((call, path) -> call == DiskCall.CREATE && path.startsWith("/member/snap")
+                ? Optional.of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.NOTHING))
+                : Optional.empty());
+
+        start(1, 1);
+        hosts.awaitLines(1, 1, "kept");
+
+        stop(1);
+        disk(1).faults(DiskFaults.NONE);
+        start(1, 1);
+        assertMarked(disk(1));
+    }
+
+    private void crashAtEachWriteOfAStart(MemoryDisk before, String... lines) throws IOException {
+        for (Tear tear : List.of(Tear.LOSE_ALL, Tear.KEEP_ALL)) {
+            boolean hasCrashed = true;
+            for (long operation = 1; hasCrashed; operation++) {
+                MemoryDisk disk = before.copy();
+                hosts.cluster.disks.put(1L, disk);
+                disk.crashAt(disk.operations() + operation);
+                try {
+                    hosts.cluster.result(hosts.open(1).closeAsync());
+                } catch (IOException _) {
+                    assertThat(disk.isCrashed()).isTrue();
+                }
+                hasCrashed = disk.isCrashed();
+                disk.restart(tear);
+
+                start(1, 1);
+
+                hosts.cluster.await(() -> hosts.node(1, 1).status().isLeader(), "a leader");
+                hosts.awaitLines(1, 1, lines);
+                assertMarked(stop(1));
+            }
+        }
+    }
+
+    private static void assertMarked(MemoryDisk disk) throws IOException {
+        assertThat(mismatch(disk)).isEmpty();
+        assertThat(disk.list(Path.of("/member/wal"))).doesNotContain("lost-data")
+                .filteredOn(name -> name.contains(".marker")).singleElement().asString()
+                .endsWith(".marker").isIn(disk.list(Path.of("/member/snap")));
+    }
+
+    private MemoryDisk historyOfAnotherStart(long... members) throws IOException {
+        return historyOfAnotherStart(new Journal(), members);
+    }
+
+    /** Runs the group, and then wipes all members. Returns the last member's disk; {@code last} has its state. */
+    private MemoryDisk historyOfAnotherStart(Journal last, long... members) throws IOException {
+        long lastId = members[members.length - 1];
+        for (long id : members) {
+            hosts.start(id, config(1, NEW, members), id == lastId ? last : new Journal());
+        }
+        hosts.write(lastId, 1, "stray");
+        hosts.cluster.result(hosts.node(lastId, 1).takeSnapshot());
+        MemoryDisk stray = disk(lastId).copy();
+        for (long id : members) {
+            stop(id);
+            hosts.cluster.disks.remove(id);
+        }
+        for (long id : members) {
+            hosts.open(id);
+        }
+        return stray;
+    }
+
+    private void start(long id, long... members) throws IOException {
+        hosts.open(id);
+        hosts.start(id, config(1, NEW, members));
+    }
+
+    /** Closes the host, and returns a copy of its disk. */
+    private MemoryDisk stop(long id) {
+        hosts.cluster.result(hosts.host(id).closeAsync());
+        return disk(id).copy();
+    }
+
+    private void mount(long id, Volume volume, MemoryDisk from) throws IOException {
+        for (Path directory : volume.directories) {
+            for (String name : disk(id).list(directory)) {
+                disk(id).vanish(directory.resolve(name));
+            }
+        }
+        copy(id, volume, from);
+    }
+
+    private void copy(long id, Volume volume, MemoryDisk from) throws IOException {
+        for (Path directory : volume.directories) {
+            for (String name : from.list(directory)) {
+                disk(id).putBack(directory.resolve(name), from);
+            }
+        }
+    }
+
+    /** Afterwards the directories are as an earlier release leaves them. */
+    private void deleteMarkers(long id) throws IOException {
+        for (Volume volume : Volume.values()) {
+            deleteMarkers(id, volume);
+        }
+    }
+
+    private void deleteMarkers(long id, Volume volume) throws IOException {
+        Path directory = volume.directories.getFirst();
+        for (String name : disk(id).list(directory)) {
+            if (name.endsWith(".marker")) {
+                disk(id).vanish(directory.resolve(name));
+            }
+        }
+    }
+
+    private static Optional<String> mismatch(MemoryDisk disk) throws IOException {
+        return new Volumes(disk, new WalIdentity(7, 1), Path.of("/member/wal"),
+                Path.of("/member/snap"), List.of()).mismatch();
+    }
+
+    private MemoryDisk disk(long id) {
+        return hosts.cluster.disk(id);
+    }
+}
