@@ -30,7 +30,9 @@ import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.server.internal.apply.ApplyResult;
-import io.jangada.simulation.internal.kit.AddressedNetwork;
+import io.jangada.simulation.internal.hosts.AddressedNetwork;
+import io.jangada.simulation.internal.hosts.Links;
+import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.kit.LogLimits;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.Testbed;
@@ -60,6 +62,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class MemberScenariosTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
+    private final Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
+    private final Links links = new SimCluster(bed, 4).links;
 
     /**
      * A host restarts at its third address, and its groups replay the first two in turns. The hints change while the host looks for itself,
@@ -69,13 +73,12 @@ class MemberScenariosTest {
     void searchIsRepeatedAfterItsHintsHaveChangedBack() {
         Member first = Member.of(1, "first:1");
         Member second = Member.of(1, "second:1");
-        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
-        Network network = bed.network(1);
+        Network network = links.network(1);
         AddressBook book = new AddressBook(1, network,
                 AddressFile.ofHost(new MemoryDisk(), MemberFiles.DIRECTORY), Runnable::run);
         Peers peers = new Peers(1, network, book, bed.time.clock());
         peers.answered(1, second.addresses().getFirst());
-        peers.configure(1, List.of(Testbed.member(1)));
+        peers.configure(1, List.of(links.member(1)));
 
         peers.learn(List.of(first), AddressBook.Age.UNKNOWN);
         bed.time.runFor(Duration.ofMillis(1));
@@ -84,7 +87,7 @@ class MemberScenariosTest {
         bed.time.runFor(Duration.ofMillis(1));
         peers.checkAddresses();
 
-        assertThat(book.member(1)).isEqualTo(Testbed.member(1));
+        assertThat(book.member(1)).isEqualTo(links.member(1));
     }
 
     /**
@@ -93,38 +96,36 @@ class MemberScenariosTest {
      */
     @Test
     void memberWithoutAnAddressIsSoughtWhereItClaimsToListen() {
-        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
-        AddressedNetwork network = bed.network(4);
-        Peers peers = peersOfJoiner(bed, network);
+        AddressedNetwork network = links.network(4);
+        Peers peers = peersOfJoiner(network);
 
-        peers.admit(Testbed.member(1));
+        peers.admit(links.member(1));
         peers.tick();
         peers.tick();
 
-        assertThat(network.addressesOf(1)).isEqualTo(Testbed.member(1).addresses());
+        assertThat(network.addressesOf(1)).isEqualTo(links.member(1).addresses());
     }
 
     /** The application has given the network the address of a proxy, which is down at first. The member's claim must not replace it. */
     @Test
     void claimDoesNotReplaceAnAddressFromTheApplication() {
-        Testbed bed = new Testbed(1, "addresses", new Trace(() -> 0));
-        AddressedNetwork network = bed.network(4);
-        Peers peers = peersOfJoiner(bed, network);
+        AddressedNetwork network = links.network(4);
+        Peers peers = peersOfJoiner(network);
         Member proxy = Member.of(1, "proxy:1");
         network.addPeer(new PeerAddress(1, proxy.addresses()));
 
-        peers.admit(Testbed.member(1));
+        peers.admit(links.member(1));
         peers.tick();
         peers.tick();
 
         assertThat(network.addressesOf(1)).isEqualTo(proxy.addresses());
     }
 
-    private static Peers peersOfJoiner(Testbed bed, Network network) {
+    private Peers peersOfJoiner(Network network) {
         Peers peers = new Peers(4, network, new AddressBook(4, network,
                 AddressFile.ofHost(new MemoryDisk(), MemberFiles.DIRECTORY), Runnable::run),
                 bed.time.clock());
-        peers.configure(1, List.of(Testbed.member(4)));
+        peers.configure(1, List.of(links.member(4)));
         peers.start(1, List.of(1L, 4L), ConfState.ofVoters(List.of(1L, 4L)));
         return peers;
     }

@@ -527,7 +527,8 @@ class SimulatorScenariosTest {
      */
     @Test
     void blamesNoLeaderForTheRefusalsOfAFollowerThatWakesUp() {
-        RepeatedRejects rejects = new RepeatedRejects(Scenario.of(SEED, Set.of(), Duration.ZERO),
+        RepeatedRejects rejects = new RepeatedRejects(
+                Scenarios.electionTimeout(Scenario.of(SEED, Set.of(), Duration.ZERO)),
                 new VirtualEventLoops().clock());
         var probe = new Message.AppendRequest(3, 1, 7, new EntryId(7, 20), List.of(), 20);
         var refusal = new Message.AppendReject(1, 3, 7, 20, new EntryId(6, 18));
@@ -635,14 +636,14 @@ class SimulatorScenariosTest {
         for (OperatedHost host : cluster.hosts()) {
             host.repair();
         }
-        OperatedGroup outdated = new OperatedGroup(1, 0, List.of(2L, 4L, 5L), Map.of());
+        OperatedGroup outdated = new OperatedGroup(cluster, 1, 0, List.of(2L, 4L, 5L), Map.of());
         cluster.add(outdated);
         cluster.host(4).reconcile();
         cluster.host(4).suffer(OperatedHost.State.APPLY_BLOCKED);
-        cluster.add(new OperatedGroup(1, 1, List.of(1L, 2L, 5L), Map.of()));
+        cluster.add(new OperatedGroup(cluster, 1, 1, List.of(1L, 2L, 5L), Map.of()));
         cluster.reconcile();
 
-        cluster.time.runFor(Duration.ofSeconds(5));
+        cluster.bed.time.runFor(Duration.ofSeconds(5));
 
         assertThat(cluster.host(4).node(outdated)).isEmpty();
     }

@@ -1,10 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.aging;
 
-import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupStart;
-import io.jangada.simulation.internal.kit.Testbed;
+import io.jangada.simulation.internal.hosts.Journal;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimGroup;
 import io.jangada.simulation.internal.seed.Chance;
 import java.util.Collection;
 import java.util.List;
@@ -13,48 +12,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the operator of a {@link LongRun} knows of a group: its hosts, and what each of its generations has acknowledged. */
-final class AgingGroup {
-    final long number;
-    final List<Long> founders;
+/** A group of a {@link LongRun}, with the voters that the operator wants. */
+final class AgingGroup extends SimGroup {
     /** The voters of the valid generation. */
     final Set<Long> voters;
     /** By voter, an index that it has stored and applied. */
     final Map<Long, Long> held = new TreeMap<>();
-
-    private final long snapshotCount;
-    private final long catchUpEntries;
-    private final Map<Long, Acknowledged> outdated = new TreeMap<>();
-    private Acknowledged valid = new Acknowledged(0, "");
     private boolean mayHaveRivals;
-    private int writeCount;
 
-    AgingGroup(long number, Collection<Long> founders, Chance chance) {
-        this.number = number;
-        this.founders = List.copyOf(founders);
+    AgingGroup(SimCluster cluster, long number, Collection<Long> founders) {
+        super(cluster, number, 0, founders, draw(cluster.bed.chance));
         voters = new TreeSet<>(founders);
-        snapshotCount = chance.oneOf(List.of(7L, 40L, 100_000L));
-        catchUpEntries = chance.oneOf(List.of(0L, 5_000L));
     }
 
-    GroupConfig config(GroupStart how, Collection<Long> members) {
-        return Testbed.config(number, how, members)
-                .snapshotCount(snapshotCount).catchUpEntries(catchUpEntries).build();
-    }
-
-    /** What the valid generation has acknowledged. */
-    Acknowledged history() {
-        return valid;
-    }
-
-    /** What the generation on {@code host} has acknowledged. */
-    Acknowledged historyOn(long host) {
-        return outdated.getOrDefault(host, valid);
-    }
-
-    /** The hosts that still have a generation which a recovery has given up. */
-    Set<Long> outdated() {
-        return outdated.keySet();
+    private static Settings draw(Chance chance) {
+        long snapshotCount = chance.oneOf(List.of(7L, 40L, 100_000L));
+        long catchUpEntries = chance.oneOf(List.of(0L, 5_000L));
+        return Settings.inMemory(
+                config -> config.snapshotCount(snapshotCount).catchUpEntries(catchUpEntries));
     }
 
     /** Whether an outdated member has recovered the group. If it had not heard of the recovery before, all members stop. */
@@ -63,32 +38,27 @@ final class AgingGroup {
     }
 
     boolean mayFence(long host) {
-        return mayHaveRivals || outdated.containsKey(host);
+        return mayHaveRivals || outdated().contains(host);
     }
 
-    Bytes nextWrite() {
-        return Bytes.utf8(Journal.prefix(number) + ++writeCount);
-    }
-
-    /** Gives up all other members for {@code survivor}. */
-    void recovered(long survivor, Acknowledged kept) {
-        mayHaveRivals |= outdated.containsKey(survivor);
-        voters.forEach(voter -> outdated.put(voter, valid));
-        outdated.remove(survivor);
+    /** Gives up all other members for {@code survivor}, whose {@code generation} must continue {@code kept}. */
+    void recoveredOn(long survivor, int generation, Journal.Sum kept) {
+        mayHaveRivals |= outdated().contains(survivor);
+        recovered(survivor, voters, generation);
+        history().beginsWith(kept);
         voters.clear();
         voters.add(survivor);
         held.clear();
-        valid = kept;
     }
 
     /** Notes that only the valid generation is left. */
     void cleared() {
-        outdated.clear();
+        outdated().clear();
         mayHaveRivals = false;
     }
 
     @Override
     public String toString() {
-        return "group " + number + "/" + valid.generation + " on " + voters;
+        return super.toString() + " on " + voters;
     }
 }

@@ -1,23 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.aging;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.network.Network;
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryStateMachine;
-import io.jangada.raftnode.RaftHost;
-import io.jangada.raftnode.RaftNode;
-import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.SupersededException;
+import io.jangada.simulation.internal.hosts.Journal;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
-import io.jangada.simulation.internal.kit.MemberLoops;
 import io.jangada.simulation.internal.kit.Testbed;
-import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,42 +22,34 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** A machine of a {@link LongRun}. Its program keeps the first configuration of each group, however the members change. */
+/** The program on one machine of a {@link LongRun}. It keeps the first configuration of each group, however the members change. */
 final class AgingHost {
     static final int LOG_BYTES_MAX = 32 << 10;
     private static final String JOINS = "a member that joins waits for its group";
-    private static final WalConfig WAL = new WalConfig(LOG_BYTES_MAX / 2,
-            2 * Testbed.COMMAND_BYTES_MAX, LOG_BYTES_MAX / 4);
-
-    private record Started(RaftNode<String> node, Journal journal) {}
-
-    private record Running(MemberLoops loops, RaftHost host, Map<Long, Started> groups) {}
+    private static final String SPLIT = "split ";
 
     final long id;
-    final FlakyDisk disk = new FlakyDisk();
+    final Machine machine;
+    private final SimCluster cluster;
     private final Testbed bed;
     private final Map<AgingGroup, GroupConfig> configs = new LinkedHashMap<>();
-    /** By number, the groups that this host creates whenever it applies their split. */
-    private final Map<Long, GroupConfig> children = new TreeMap<>();
-    private @Nullable Running process;
+    /** By their command, the groups that this host creates whenever it applies their split. */
+    private final Map<Bytes, AgingGroup> children = new LinkedHashMap<>();
 
-    AgingHost(long id, Testbed bed) {
+    AgingHost(long id, SimCluster cluster) {
         this.id = id;
-        this.bed = bed;
+        this.cluster = cluster;
+        bed = cluster.bed;
+        machine = cluster.machine(id);
+        machine.afterEachCommand(this::maybeCreateChild);
     }
 
-    boolean isUp() {
-        return process != null;
-    }
-
-    RaftHost host() {
-        return requireNonNull(process).host();
+    /** The command that splits {@code child} off. */
+    static Bytes split(AgingGroup child) {
+        return Bytes.utf8(SPLIT + child.number);
     }
 
     List<AgingGroup> groups() {
@@ -75,96 +64,54 @@ final class AgingHost {
         return strangers;
     }
 
-    boolean hasStarted(AgingGroup group) {
-        return started(group).isPresent();
-    }
-
-    /** The member of {@code group}, which may have stopped. */
-    RaftNode<String> lastNode(AgingGroup group) {
-        return started(group).orElseThrow().node();
-    }
-
-    /** The member of {@code group}, if it runs here. */
-    Optional<RaftNode<String>> node(AgingGroup group) {
-        return started(group).map(Started::node).filter(node -> !node.status().stopped());
-    }
-
-    String journal(AgingGroup group) {
-        return started(group).orElseThrow().journal().text();
-    }
-
-    private Optional<Started> started(AgingGroup group) {
-        return Optional.ofNullable(process).map(running -> running.groups().get(group.number));
+    /** The member of {@code group}, which may have failed. */
+    SimMember started(AgingGroup group) {
+        return machine.started(group).orElseThrow();
     }
 
     /** Starts the program, unless it runs. With a faulty disk, it may stay down. */
     void open() throws IOException {
-        if (isUp()) {
+        if (machine.isUp()) {
             return;
         }
-        bed.tell("host " + id + " starts");
-        MemberLoops loops = new MemberLoops(bed.time, Long.toString(id), 1);
-        Network network = bed.network(id);
         try {
-            process = new Running(loops,
-                    bed.builder(id, network).disk(disk.memory()).loops(loops).wal(WAL)
-                            .logDiskBytesMax(LOG_BYTES_MAX).open(),
-                    new TreeMap<>());
+            machine.open(builder -> builder.wal(SimCluster.wal(LOG_BYTES_MAX / 2))
+                    .logDiskBytesMax(LOG_BYTES_MAX));
         } catch (IOException refused) {
-            loops.end();
-            network.close();
             blameDisk(refused);
             return;
         }
-        for (AgingGroup group : groups()) {
-            start(group);
-        }
-    }
-
-    void crash() {
-        if (process != null) {
-            bed.tell("host " + id + " crashes");
-            process.loops().end();
-            process.host().network().close();
-            disk.replace(disk.memory().afterCrash());
-            process = null;
-        }
+        groups().forEach(this::start);
     }
 
     void restart() throws IOException {
-        crash();
+        machine.crash();
         open();
     }
 
     /** Leaves the host down, with {@code next} as its disk. */
     void replaceDisk(MemoryDisk next) {
-        crash();
-        bed.tell("host " + id + " gets another disk");
-        disk.replace(next);
+        machine.replaceDisk(next);
         // A member that begins a group alone has nobody to ask, and cannot notice its loss (recovery.md).
-        children.values().removeIf(config -> config.members().size() == 1);
-        configs.replaceAll((group, config) -> foundsAlone(config)
+        children.values().removeIf(child -> child.founders.size() == 1);
+        configs.replaceAll((group, config) -> Machine.foundsAlone(config)
                 ? group.config(GroupStart.JOIN, group.voters)
                 : config);
     }
 
-    private static boolean foundsAlone(GroupConfig config) {
-        return config.start() == GroupStart.NEW && config.members().size() == 1;
-    }
-
     /** Begins a group that has never run. */
     void found(AgingGroup group) throws IOException {
-        host().declareNew(group.number);
+        machine.host().declareNew(group.number);
         configs.put(group, group.config(GroupStart.NEW, group.founders));
         start(group);
     }
 
     /** Prepares for the command that splits {@code child} off. */
     void expect(AgingGroup child) {
-        children.put(child.number, child.config(GroupStart.NEW, child.founders));
+        children.put(split(child), child);
     }
 
-    void join(AgingGroup group) throws IOException {
+    void join(AgingGroup group) {
         Set<Long> members = new TreeSet<>(group.voters);
         members.add(id);
         configs.put(group, group.config(GroupStart.JOIN, members));
@@ -179,7 +126,7 @@ final class AgingHost {
             bed.tell("host " + id + " restarts while it joins " + group);
             configs.remove(group);
             restart();
-            GroupConfig listed = host().groups().stream().filter(one -> one.group() == group.number)
+            GroupConfig listed = machine.host().groups().stream().filter(one -> one.group() == group.number)
                     .findFirst()
                     .orElseThrow(
                             () -> new BrokenPromise(JOINS,
@@ -192,82 +139,56 @@ final class AgingHost {
             start(group);
         }
         bed.time.runFor(Duration.ofMillis(500));
-        RaftStatus status = lastNode(group).status();
+        RaftStatus status = started(group).status();
         if (status.confState().voters().equals(List.of(id))
                 || (status.votes() && status.last().index() == 0)) {
-            throw new BrokenPromise(JOINS, "in " + group + ", " + describe(group));
+            throw new BrokenPromise(JOINS, cluster.describe(group));
         }
-    }
-
-    void stop(AgingGroup group) {
-        bed.result(host().stop(group.number));
-    }
-
-    /** Deletes the data of {@code group}. The program still starts it. */
-    void destroy(AgingGroup group) throws IOException {
-        bed.tell("host " + id + " destroys " + group);
-        stop(group);
-        host().destroy(group.number);
     }
 
     void leave(AgingGroup group) throws IOException {
-        destroy(group);
+        machine.destroy(group);
         configs.remove(group);
     }
 
-    void start(AgingGroup group) throws IOException {
+    void start(AgingGroup group) {
         GroupConfig config = requireNonNull(configs.get(group));
-        Journal journal = new Journal(this::createChild);
-        RaftNode<String> node;
         try {
-            node = host().start(config,
-                    new MemoryStateMachine<>(journal));
+            bed.check(machine.start(group, config).failure(), cause -> failed(group, cause));
         } catch (IOException refused) {
             // An old member that began alone, and has destroyed the group, must not begin it again.
-            if (!group.outdated().contains(id) || !foundsAlone(config)) {
+            if (!group.outdated().contains(id) || !Machine.foundsAlone(config)) {
                 blameDisk(refused);
             }
-            return;
         }
-        requireNonNull(process).groups().put(group.number, new Started(node, journal));
-        node.addObserver(new RaftObserver() {
-            @Override
-            public void stopped(Optional<Throwable> failure) {
-                failure.ifPresent(cause -> failed(group, cause));
-            }
-        });
     }
 
     private void failed(AgingGroup group, Throwable cause) {
         String what = group + " has failed on host " + id + ": " + cause;
         bed.tell(what);
-        if (!disk.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))) {
-            bed.broke(new IllegalStateException(what, cause));
+        if (!machine.isFaulty() && !(cause instanceof SupersededException && group.mayFence(id))) {
+            throw new IllegalStateException(what, cause);
         }
     }
 
     private void blameDisk(IOException refused) {
         String what = "host " + id + " refuses a start: " + refused;
         bed.tell(what);
-        if (!disk.isFaulty()) {
+        if (!machine.isFaulty()) {
             throw new BrokenPromise("a host keeps the last copy", what);
         }
     }
 
-    private void createChild(long number, String state) {
-        GroupConfig config = children.get(number);
+    private void maybeCreateChild(Bytes command, Journal.Sum state) {
+        AgingGroup child = children.get(command);
         try {
-            if (config != null
-                    && host().create(config, 0, out -> out.write(state.getBytes(UTF_8)))) {
-                bed.tell("host " + id + " splits off group " + number);
+            if (child != null && machine.host()
+                    .create(child.config(GroupStart.NEW, child.founders), 0, state::writeTo)) {
+                bed.tell("host " + id + " splits off " + child);
+                child.history().beginsWith(state);
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-    }
-
-    String describe(AgingGroup group) {
-        return "host " + id + ": " + started(group).map(Started::node)
-                .map(node -> node.status() + " " + node.details().problems()).orElse("not started");
     }
 }

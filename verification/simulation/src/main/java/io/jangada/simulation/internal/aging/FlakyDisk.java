@@ -4,6 +4,8 @@ package io.jangada.simulation.internal.aging;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.simulation.internal.check.LogSpace;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimGroup;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.wal.disk.DiskCall;
@@ -25,36 +27,25 @@ final class FlakyDisk {
 
     private record Place(Path file, int offset) {}
 
-    private MemoryDisk memory = MemoryDisk.withWindowsRules();
-    private boolean readsFail;
+    private final Machine machine;
     /** The text that a flipped bit has made of a command. */
     private Optional<String> garbled = Optional.empty();
 
-    MemoryDisk memory() {
-        return memory;
-    }
-
-    void replace(MemoryDisk next) {
-        memory = next;
-        memory.faults((call, _) -> readsFail && call == DiskCall.READ
-                ? Optional.of(READ_ERROR)
-                : Optional.empty());
-    }
-
-    boolean isFaulty() {
-        return readsFail || garbled.isPresent();
+    FlakyDisk(Machine machine) {
+        this.machine = machine;
     }
 
     void failReads() {
-        readsFail = true;
-        replace(memory);
+        machine.makeFaulty(
+                (call, _) -> call == DiskCall.READ ? Optional.of(READ_ERROR) : Optional.empty());
     }
 
     /** Flips a bit in one of the writes to {@code group} that the log has. */
-    void flipBit(long group, Chance chance) throws IOException {
-        String prefix = Journal.prefix(group);
+    void flipBit(SimGroup group, Chance chance) throws IOException {
+        String prefix = group.commandPrefix();
         List<Place> places = find(prefix);
         if (!places.isEmpty()) {
+            machine.makeFaulty((_, _) -> Optional.empty());
             flip(chance.once(2) ? places.getLast() : chance.oneOf(places));
             garbled = Optional.of((char) (prefix.charAt(0) ^ 1) + prefix.substring(1));
         }
@@ -62,7 +53,7 @@ final class FlakyDisk {
 
     /** Ends the read errors, and restores the flipped bit if the log still has it. */
     void mend() throws IOException {
-        readsFail = false;
+        machine.mend();
         if (garbled.isPresent()) {
             for (Place place : find(garbled.get())) {
                 flip(place);
@@ -72,10 +63,11 @@ final class FlakyDisk {
     }
 
     private void flip(Place place) throws IOException {
-        memory.flipBit(place.file(), place.offset(), 0);
+        machine.disk().flipBit(place.file(), place.offset(), 0);
     }
 
     private List<Place> find(String text) throws IOException {
+        MemoryDisk memory = machine.disk();
         List<Place> places = new ArrayList<>();
         for (Path path : memory.list(MemberFiles.LOG).stream().map(MemberFiles.LOG::resolve)
                 .filter(LogSpace::isSegment).toList()) {

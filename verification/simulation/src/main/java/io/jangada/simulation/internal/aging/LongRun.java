@@ -1,8 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.aging;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
+import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.kit.Step;
 import io.jangada.simulation.internal.kit.Testbed;
 import io.jangada.simulation.internal.kit.Trace;
@@ -28,7 +30,9 @@ public final class LongRun {
     private static final int GROUPS_MAX = 5;
     private static final int OUTAGES_MAX = 3;
     private static final int BALLAST_WRITES = 6 * AgingHost.LOG_BYTES_MAX
-            / Testbed.COMMAND_BYTES_MAX;
+            / SimCluster.COMMAND_BYTES_MAX;
+    /** A command that only fills the log. */
+    private static final Bytes BALLAST = Bytes.wrap(new byte[SimCluster.COMMAND_BYTES_MAX]);
 
     private final Testbed bed;
     private final Chance chance;
@@ -101,8 +105,7 @@ public final class LongRun {
         for (AgingHost host : cluster.hosts(child.founders)) {
             host.expect(child);
         }
-        child.history().add(0, parent.history().text());
-        cluster.commit(parent, Journal.split(child.number));
+        cluster.commit(parent, AgingHost.split(child));
         cluster.settle(parent);
         for (AgingHost host : cluster.hosts(child.founders)) {
             host.join(child);
@@ -110,7 +113,7 @@ public final class LongRun {
     }
 
     private AgingGroup add(Collection<Long> founders) {
-        AgingGroup group = new AgingGroup(++groupCount, founders, chance);
+        AgingGroup group = new AgingGroup(cluster.sim, ++groupCount, founders);
         bed.tell(group + " begins");
         cluster.groups.add(group);
         return group;
@@ -168,18 +171,19 @@ public final class LongRun {
             moves.shrink(group, 1);
         }
         AgingHost host = moves.anyVoter(group);
-        host.stop(group);
+        FlakyDisk disk = new FlakyDisk(host.machine);
+        host.machine.stop(group);
         // Damage may cost a host its whole log, and a group of two cannot repair that (recovery.md).
         if (chance.once(2) || host.groups().stream().anyMatch(one -> one.voters.size() == 2)) {
             bed.tell("reads fail on host " + host.id + ", which has stopped " + group);
-            host.disk.failReads();
+            disk.failReads();
         } else {
             bed.tell("a bit flips on host " + host.id + ", which has stopped " + group);
-            host.disk.flipBit(group.number, chance);
+            disk.flipBit(group, chance);
         }
         List<Step> steps = List.of(this::fillLogs, host::restart, () -> {
-            if (host.isUp()) {
-                host.stop(group);
+            if (host.machine.isUp()) {
+                host.machine.stop(group);
                 host.start(group);
             }
         });
@@ -187,8 +191,8 @@ public final class LongRun {
             step.make();
             cluster.work();
         }
-        host.crash();
-        host.disk.mend();
+        host.machine.crash();
+        disk.mend();
         host.open();
         cluster.checkLastCopies(host);
     }
@@ -196,7 +200,7 @@ public final class LongRun {
     private void fillLogs() {
         bed.tell("the logs fill");
         for (int i = 0; i < BALLAST_WRITES; i++) {
-            cluster.commit(cluster.groups.getFirst(), Journal.BALLAST);
+            cluster.commit(cluster.groups.getFirst(), BALLAST);
         }
     }
 

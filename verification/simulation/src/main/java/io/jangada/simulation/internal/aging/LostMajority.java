@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.aging;
 
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RecoveryPlan;
+import io.jangada.simulation.internal.hosts.Journal;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Step;
 import io.jangada.simulation.internal.kit.Testbed;
@@ -67,7 +68,7 @@ final class LostMajority {
     /** Gives the host a copy of its disk from an earlier run. A copy from the same run could go unnoticed (recovery.md). */
     private void rollBack(AgingHost host) throws IOException {
         moves.growAround(host);
-        MemoryDisk copy = host.disk.memory().afterCrash();
+        MemoryDisk copy = host.machine.disk().afterCrash();
         host.restart();
         cluster.settle();
         host.replaceDisk(copy);
@@ -78,19 +79,20 @@ final class LostMajority {
         (bed.chance.once(2) ? members() : cluster.hosts).stream().filter(host -> host != survivor)
                 .forEach(cluster::fail);
         cluster.bringBack(survivor);
-        if (survivor.hasStarted(group) && maybeRecover(survivor, survivor.journal(group))
+        if (survivor.machine.started(group).isPresent()
+                && maybeRecover(survivor, survivor.started(group).sum().get())
                 && !group.mayHaveRivals()) {
             cluster.settle(group);
         }
     }
 
     /** Returns whether {@code survivor} has got a plan. The new generation must have the writes in {@code kept}. */
-    private boolean maybeRecover(AgingHost survivor, String kept) throws IOException {
-        Optional<RecoveryPlan> plan = plan(survivor.lastNode(group));
+    private boolean maybeRecover(AgingHost survivor, Journal.Sum kept) throws IOException {
+        Optional<RecoveryPlan> plan = plan(survivor.started(group).node());
         if (plan.isPresent()) {
-            survivor.stop(group);
-            survivor.host().recover(plan.get());
-            group.recovered(survivor.id, new Acknowledged(plan.get().generation(), kept));
+            survivor.machine.stop(group);
+            survivor.machine.host().recover(plan.get());
+            group.recoveredOn(survivor.id, plan.get().generation(), kept);
             bed.tell("host " + survivor.id + " has recovered " + group);
             survivor.start(group);
         }
@@ -100,13 +102,13 @@ final class LostMajority {
     /** If rival recoveries have stopped each other, the operator keeps the later one. */
     private void chooseAmongRivals() throws IOException {
         for (AgingHost host : cluster.hosts(group.voters)) {
-            if (host.node(group).isEmpty() && maybeRecover(host, group.history().text())) {
+            if (host.machine.member(group).isEmpty() && maybeRecover(host, group.history().seen())) {
                 return;
             }
         }
     }
 
-    private Optional<RecoveryPlan> plan(RaftNode<String> node) {
+    private Optional<RecoveryPlan> plan(RaftNode<?> node) {
         return bed.result(node.planRecovery().thenApply(Optional::of).exceptionally(refused -> {
             bed.tell("no plan: " + refused.getMessage());
             return Optional.empty();
@@ -130,8 +132,8 @@ final class LostMajority {
     /** The operator destroys the group where it has stopped, but forgets to change the configuration. */
     private void emptyFencedMembers() throws IOException {
         for (AgingHost host : cluster.hosts(group.outdated())) {
-            if (host.isUp() && host.node(group).isEmpty()) {
-                host.destroy(group);
+            if (host.machine.isUp() && host.machine.member(group).isEmpty()) {
+                host.machine.destroy(group);
                 host.restart();
             }
         }
@@ -144,8 +146,8 @@ final class LostMajority {
         }
         bed.time.runFor(FENCED_WITHIN);
         for (AgingHost host : cluster.hosts(group.outdated())) {
-            if (host.node(group)
-                    .filter(node -> bed.result(cluster.write(group, node, group.nextWrite())))
+            if (host.machine.member(group)
+                    .filter(member -> bed.result(member.write(group.nextCommand())))
                     .isPresent()) {
                 throw new BrokenPromise("a group has one history", "host " + host.id
                         + " acknowledges a write beside " + cluster.describe(group));

@@ -23,7 +23,7 @@ record Moves(AgingCluster cluster) {
         for (int count = group.voters.size(); count < REPAIRING_VOTERS; count++) {
             Optional<Long> to = recruit(group);
             if (to.isPresent()) {
-                change(group, members -> members.addVoter(Testbed.member(to.get()), CATCH_UP));
+                change(group, members -> members.addVoter(cluster.sim.links.member(to.get()), CATCH_UP));
                 cluster.settle(group);
             }
         }
@@ -57,7 +57,7 @@ record Moves(AgingCluster cluster) {
             AgingHost from = anyVoter(group);
             cluster.bed.tell(group + " moves back to host " + home.id);
             enlist(group, home);
-            change(group, members -> members.move(from.id, Testbed.member(home.id), CATCH_UP));
+            change(group, members -> members.move(from.id, cluster.sim.links.member(home.id), CATCH_UP));
             dismiss(group, from);
         }
     }
@@ -65,7 +65,7 @@ record Moves(AgingCluster cluster) {
     private void move(AgingGroup group, AgingHost from) throws IOException {
         Optional<Long> to = recruit(group);
         if (to.isPresent()) {
-            change(group, members -> members.move(from.id, Testbed.member(to.get()), CATCH_UP));
+            change(group, members -> members.move(from.id, cluster.sim.links.member(to.get()), CATCH_UP));
             dismiss(group, from);
         }
     }
@@ -119,7 +119,7 @@ record Moves(AgingCluster cluster) {
         Testbed bed = cluster.bed;
         bed.await("an old group serves",
                 () -> cluster.leader(group)
-                        .map(leader -> bed.result(call.apply(leader.membership())))
+                        .map(leader -> bed.result(call.apply(leader.node().membership())))
                         .filter(result -> result instanceof ChangeResult.Done
                                 || (result instanceof ChangeResult.Refused refused
                                         && !refused.reason().mayRetry()))

@@ -29,7 +29,7 @@ record RepeatedCreation(AgingCluster cluster, AgingGroup group) {
         repeatOn(host);
         for (AgingHost other : others) {
             other.found(group);
-            cluster.commit(group, group.nextWrite());
+            cluster.commit(group, group.nextCommand());
         }
     }
 
@@ -40,8 +40,8 @@ record RepeatedCreation(AgingCluster cluster, AgingGroup group) {
         cluster.settle(group);
         repeatOn(host);
         cluster.bed.time.runFor(REPORTS_WITHIN);
-        if (host.node(group).stream().flatMap(node -> node.details().problems().stream())
-                .noneMatch(problem -> problem.kind().equals(GroupProblem.OUTNUMBERED))) {
+        if (host.machine.member(group).stream()
+                .noneMatch(member -> member.problems().contains(GroupProblem.OUTNUMBERED))) {
             throw new BrokenPromise("a repeated creation works or says why",
                     cluster.describe(group));
         }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * committed. The quorum must have acknowledged the entry in the leader's term. The entry must be of
  * that term, or precede one that is (Raft thesis 3.4, 3.6.2, 4.3). Members apply a change of
  * membership at different times. So the leader may use one of a few configurations, and a quorum of
- * any of them is enough.
+ * any of them is enough. If no state machine reports the configurations, only {@link Quorums} checks a group.
  */
 public final class Commits {
     private static final int CONFIGURATIONS_MAX = 6;
@@ -80,7 +80,7 @@ public final class Commits {
      *     durable up to {@code index}; 0 if there is no such term
      */
     public long committed(long leader, long term, long index) {
-        if (index <= covered) {
+        if (index <= covered || configurations.isEmpty()) {
             return 0;
         }
         covered = index;
@@ -125,7 +125,8 @@ public final class Commits {
      */
     public void elected(long winner, long term, Set<Long> voted) {
         leaders.put(term, winner);
-        if (possible(Long.MAX_VALUE).stream().noneMatch(conf -> isQuorum(conf, voted))) {
+        if (!configurations.isEmpty()
+                && possible(Long.MAX_VALUE).stream().noneMatch(conf -> isQuorum(conf, voted))) {
             throw new BrokenPromise("elected by a quorum",
                     "member " + winner + " leads in term " + term
                             + " by the votes of " + voted + ", in none of "

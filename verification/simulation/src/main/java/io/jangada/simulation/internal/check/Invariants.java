@@ -9,6 +9,7 @@ import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
+import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.simulation.internal.kit.BrokenPromise;
@@ -17,6 +18,7 @@ import io.jangada.simulation.internal.kit.Trace;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,20 +63,15 @@ public final class Invariants implements WatchedMachine.Listener {
     private final Commits commits = new Commits();
     private final Repeats repeats = new Repeats();
     private final MessageChecks messageChecks;
-    private final MemoryLimits memory;
-    private final SteadyLeader steadyLeader;
-    private final Laggards laggards;
+    private final List<FurtherCheck> further;
     private long appliedMax;
     private @Nullable BrokenPromise broken;
     private Consumer<BrokenPromise> reports = _ -> {};
     private String tracePrefix = "";
     private BiConsumer<Command, ApplyResult> firsts = (_, _) -> {};
 
-    public Invariants(Trace trace, MessageChecks messageChecks, MemoryLimits memory,
-            SteadyLeader steadyLeader, Laggards laggards) {
-        this.laggards = laggards;
-        this.steadyLeader = steadyLeader;
-        this.memory = memory;
+    public Invariants(Trace trace, MessageChecks messageChecks, List<FurtherCheck> further) {
+        this.further = List.copyOf(further);
         this.trace = trace;
         this.messageChecks = messageChecks;
     }
@@ -159,11 +156,16 @@ public final class Invariants implements WatchedMachine.Listener {
         messageChecks.began(member, rate);
     }
 
+    /** Called when an earlier process of {@code member} gets its address back. It knows nothing of its successor's promises. */
+    public void returned(long member) {
+        forgot(member, false);
+        messageChecks.returned(member);
+    }
+
     /** Called when {@code message} arrives. Its recipient has not processed it yet. */
     public void arrived(Message message) {
         keep(() -> messageChecks.arrived(message));
-        keep(() -> laggards.arrived(message));
-        keep(() -> steadyLeader.arrived(message));
+        keep(() -> further.forEach(check -> check.arrived(message)));
     }
 
     /** Called when {@code member} becomes leader. No message tells that of an only voter. */
@@ -174,6 +176,12 @@ public final class Invariants implements WatchedMachine.Listener {
     /** Checks the status of {@code member}. */
     public void look(long member) {
         keep(() -> messageChecks.look(member));
+    }
+
+    /** Learns from {@code status} what is committed and applied. This is for a group without a {@link WatchedMachine}. */
+    public void progressed(RaftStatus status) {
+        appliedMax = Math.max(appliedMax, status.applied());
+        keep(() -> messageChecks.progressed(status));
     }
 
     /** Called when a member answers the client's write {@code number} with {@code error}. */
@@ -212,7 +220,7 @@ public final class Invariants implements WatchedMachine.Listener {
     public void sent(long by, Message message) {
         sent(message);
         keep(() -> messageChecks.sent(by, message));
-        keep(() -> laggards.sent(message));
+        keep(() -> further.forEach(check -> check.sent(message)));
     }
 
     private void sent(Message message) {
@@ -290,7 +298,7 @@ public final class Invariants implements WatchedMachine.Listener {
 
     private void leads(long member, long term) {
         wins(member, term);
-        steadyLeader.leads(term);
+        further.forEach(check -> check.leads(term));
         term(terms, member, term);
     }
 
@@ -304,7 +312,7 @@ public final class Invariants implements WatchedMachine.Listener {
                 }
             });
             commits.elected(member, term, voted);
-            keep(() -> steadyLeader.elected(member, term));
+            keep(() -> further.forEach(check -> check.elected(member, term)));
         }
         if (before != null && before != member) {
             throw broken("election safety",
@@ -328,7 +336,7 @@ public final class Invariants implements WatchedMachine.Listener {
     public void forgot(long member, boolean byDamage) {
         messageChecks.oldPromises().lost(member, byDamage);
         messageChecks.dataLosses().replaced(member);
-        laggards.forgot(member);
+        further.forEach(check -> check.forgot(member));
         lost.merge(member, acknowledged.getOrDefault(member, EntryId.ZERO), Invariants::later);
         terms.remove(member);
         promisedTerms.remove(member);
@@ -421,7 +429,7 @@ public final class Invariants implements WatchedMachine.Listener {
     public void applied(long member, Command command, ApplyResult result) {
         long before = appliedMax;
         effect(member, command.id(), command.data().hashCode(), hash(result));
-        keep(() -> memory.applied(member, command.id().index(), result));
+        keep(() -> further.forEach(check -> check.applied(member, command.id().index(), result)));
         if (command.id().index() > before) {
             try {
                 firsts.accept(command, result);
@@ -447,7 +455,7 @@ public final class Invariants implements WatchedMachine.Listener {
     public void changed(long member, EntryId id, ConfState result) {
         messageChecks.dataLosses().configuration(id.index(), result);
         commits.configuration(id.index(), result);
-        memory.changed(id.index(), result);
+        further.forEach(check -> check.changed(id.index(), result));
         effect(member, id, result.toString().hashCode(), 0);
     }
 

@@ -19,7 +19,7 @@ import java.util.Map;
  * leader must keep the entries that such a member needs next, and the member must make progress if
  * nothing is in its way.
  */
-public final class Laggards {
+public final class Laggards implements FurtherCheck {
     /**
      * How long a member may make no progress. This exceeds the time that a leader waits before it
      * offers a snapshot again.
@@ -71,7 +71,8 @@ public final class Laggards {
      * If {@code message} offers a snapshot, checks that the leader has not compacted entries that
      * it should have kept.
      */
-    void sent(Message message) {
+    @Override
+    public void sent(Message message) {
         if (message instanceof Message.InstallSnapshot offer
                 && mustKeepLog(offer.from(), offer.to())) {
             Way way = way(offer.to(), offer.term());
@@ -90,7 +91,8 @@ public final class Laggards {
      * If {@code message} acknowledges a snapshot, checks that the member can continue from the
      * leader's log.
      */
-    void arrived(Message message) {
+    @Override
+    public void arrived(Message message) {
         if (!(message instanceof Message.AppendResponse answer)
                 || !mustKeepLog(answer.to(), answer.from())) {
             return;
@@ -115,7 +117,8 @@ public final class Laggards {
     }
 
     /** Records that {@code member} no longer has the entries that it has acknowledged. */
-    void forgot(long member) {
+    @Override
+    public void forgot(long member) {
         ways.keySet().removeIf(by -> by.member() == member);
     }
 

@@ -9,6 +9,7 @@ import io.jangada.simulation.internal.kit.BrokenPromise;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ final class LeaderLogs {
     /** For each leader's term, the terms of the entries in its log, by index. */
     private final Map<Long, Map<Long, Long>> logs = new HashMap<>();
     /** The committed entries by index. */
-    private final Map<Long, Committed> committed = new HashMap<>();
+    private final TreeMap<Long, Committed> committed = new TreeMap<>();
 
     /**
      * Checks the entries of {@code append} as a leader sends it.
@@ -113,6 +114,18 @@ final class LeaderLogs {
                 compare(leader, new EntryId(there, id.index()), settled);
             }
         });
+    }
+
+    /** Records the entries up to {@code index} as committed, as far as the leader of {@code term} has sent them. */
+    void committedTo(long index, long term) {
+        long known = committed.isEmpty() ? 0 : committed.lastKey();
+        for (long next = index; next > known; next--) {
+            Long there = termAt(term, next);
+            if (there == null) {
+                return;
+            }
+            committed(new EntryId(there, next), term);
+        }
     }
 
     /**

@@ -1,13 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.check;
 
+import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
-import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.kit.BrokenPromise;
-import io.jangada.simulation.internal.kit.Scenarios;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,10 +81,10 @@ final class Leases {
     /** For each member that led at the last check, its current period. */
     private final Map<Long, Reign> leading = new HashMap<>();
 
-    Leases(Scenario scenario, Clock clock) {
+    Leases(Duration electionTimeout, ReadOnlyMode mode, Clock clock) {
         this.clock = clock;
-        leases = scenario.options().leaseReads();
-        promiseNanos = Scenarios.electionTimeout(scenario).toNanos();
+        leases = mode == ReadOnlyMode.LEASE;
+        promiseNanos = electionTimeout.toNanos();
     }
 
     /** Records that a process of {@code member} starts. Its clock runs at {@code rate}. */
@@ -92,6 +92,11 @@ final class Leases {
         rates.put(member, rate);
         promised.put(member, clock.nanos());
         leading.remove(member); // The period ended with the previous process.
+    }
+
+    /** Frees {@code member} from its last promise, which another process has given. */
+    void release(long member) {
+        promised.remove(member);
     }
 
     /** Records the vote requests, heartbeat responses and read requests that arrive. */

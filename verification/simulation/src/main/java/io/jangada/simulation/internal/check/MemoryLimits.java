@@ -27,7 +27,7 @@ import java.util.Map;
  * removes the member, once the state has version 3 or later. It computes the memory needed from the
  * entry's result, and does not rely on the state machine's own figure.
  */
-public final class MemoryLimits {
+public final class MemoryLimits implements FurtherCheck {
     private static final int LIMITS_VERSION = 3;
     private static final int KEY_BYTES_MAX = 10;
     /**
@@ -92,7 +92,8 @@ public final class MemoryLimits {
     }
 
     /** Records that the configuration is {@code conf} from {@code index} on. */
-    void changed(long index, ConfState conf) {
+    @Override
+    public void changed(long index, ConfState conf) {
         published.forEach((member, since) -> {
             if (index > since && !Configurations.isIn(conf, member)) {
                 removed.merge(member, index, Math::min);
@@ -101,7 +102,8 @@ public final class MemoryLimits {
     }
 
     /** Checks that {@code member} had the memory for the entry at {@code index}. */
-    void applied(long member, long index, ApplyResult result) {
+    @Override
+    public void applied(long member, long index, ApplyResult result) {
         boolean isProtected = index > Math.max(versionIndex, published.getOrDefault(member, NEVER))
                 && index < removed.getOrDefault(member, NEVER);
         if (isProtected && result instanceof ApplyResult.Done done

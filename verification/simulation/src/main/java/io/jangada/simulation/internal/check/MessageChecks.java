@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.check;
 
+import io.jangada.raft.ReadOnlyMode;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -10,6 +11,8 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.DurableLog;
+import io.jangada.simulation.internal.kit.Scenarios;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +49,17 @@ public final class MessageChecks {
     private final Map<Long, RaftStatus> looks = new HashMap<>();
 
     public MessageChecks(Scenario scenario, Clock clock, MemberView view) {
+        this(Scenarios.electionTimeout(scenario),
+                scenario.options().leaseReads() ? ReadOnlyMode.LEASE : ReadOnlyMode.SAFE, clock,
+                view);
+    }
+
+    public MessageChecks(Duration electionTimeout, ReadOnlyMode mode, Clock clock,
+            MemberView view) {
         this.view = view;
         inForce = new InForce(clock);
-        rejects = new RepeatedRejects(scenario, clock);
-        leases = new Leases(scenario, clock);
+        rejects = new RepeatedRejects(electionTimeout, clock);
+        leases = new Leases(electionTimeout, mode, clock);
         reads = new ReadAnswers(clock);
         recency = new Recency(clock);
         oldPromises = new OldPromises(clock);
@@ -75,6 +85,12 @@ public final class MessageChecks {
         inForce.began(member);
     }
 
+    /** Called when an earlier process of {@code member} gets its address back. */
+    void returned(long member) {
+        began(member, 1);
+        leases.release(member);
+    }
+
     /**
      * Checks that the log that {@code member} finds at its start agrees with the entries that
      * leaders have sent.
@@ -96,6 +112,14 @@ public final class MessageChecks {
         }
         followers.knows(member, id.index());
         recency.applied(id.index());
+    }
+
+    /** Records what {@code status} shows to be committed and applied. */
+    void progressed(RaftStatus status) {
+        dataLosses.configuration(status.applied(), status.confState());
+        if (status.isLeader()) {
+            logs.committedTo(status.commit(), status.term());
+        }
     }
 
     /** Records that {@code member} starts with a state that includes {@code index}. */

@@ -4,9 +4,8 @@ package io.jangada.simulation.internal.check;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
-import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.kit.BrokenPromise;
-import io.jangada.simulation.internal.kit.Scenarios;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -30,9 +29,9 @@ public final class RepeatedRejects {
     private final long windowNanos;
     private final Map<Append, Row> rows = new HashMap<>();
 
-    public RepeatedRejects(Scenario scenario, Clock clock) {
+    public RepeatedRejects(Duration electionTimeout, Clock clock) {
         this.clock = clock;
-        windowNanos = Scenarios.electionTimeout(scenario).toNanos();
+        windowNanos = electionTimeout.toNanos();
     }
 
     /** Notes that the leader repeats {@code append}, if the follower has refused it before. */

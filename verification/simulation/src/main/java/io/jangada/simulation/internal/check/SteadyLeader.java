@@ -22,7 +22,7 @@ import java.util.Set;
  * <p>There is one exception. If a slow state machine lets the log reach its limit on the disk, the leader counts as one with a full disk,
  * and hands over (ADR 15).
  */
-public final class SteadyLeader {
+public final class SteadyLeader implements FurtherCheck {
     /** The faults that must not cause an election. */
     private static final Set<Fault> HARMLESS = EnumSet.of(Fault.DRIFT, Fault.REPLAY);
 
@@ -51,7 +51,7 @@ public final class SteadyLeader {
         electionTimeoutNanos = Scenarios.electionTimeout(scenario).toNanos();
     }
 
-    /** Called when {@code member} sends its first message as the leader of {@code newTerm}. */
+    @Override
     public void elected(long member, long newTerm) {
         if (applies && ledNanos > electionTimeoutNanos && term != handedOverTerm) {
             throw new BrokenPromise("no election without a fault", "member " + member
@@ -67,6 +67,7 @@ public final class SteadyLeader {
      * Notes a hand-over, and checks that heartbeats arrive at most an election timeout apart. Appends do not count: they
      * may keep a follower from campaigning, but only by luck.
      */
+    @Override
     public void arrived(Message message) {
         if (mayHandOver && message instanceof Message.TimeoutNow && message.term() == term) {
             handedOverTerm = term;
@@ -81,7 +82,7 @@ public final class SteadyLeader {
         }
     }
 
-    /** Called when the leader of {@code inTerm} sends a message. */
+    @Override
     public void leads(long inTerm) {
         if (inTerm == term) {
             ledNanos = clock.nanos() - electedNanos;

@@ -39,7 +39,7 @@ public record DurableLog(HardState hardState, EntryId begin, List<EntryId> entri
     }
 
     /** Reads the log in {@code directory}. Returns nothing if the log is damaged or unreadable. */
-    static Optional<DurableLog> read(MemoryDisk disk, Path directory, WalConfig config,
+    public static Optional<DurableLog> read(MemoryDisk disk, Path directory, WalConfig config,
             WalIdentity identity, long group) {
         try {
             for (WalRecovery.Group found : Wal.read(disk, directory, config, identity)) {

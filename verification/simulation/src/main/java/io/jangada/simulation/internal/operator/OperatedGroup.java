@@ -6,7 +6,7 @@ import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.Membership;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
-import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.hosts.SimGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,15 +17,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What the {@link Operator} wants of one generation of a group, and what it has seen of it. */
-public final class OperatedGroup {
+public final class OperatedGroup extends SimGroup {
     /** A change of members that the operator repeats until it is done. Afterwards, {@code leaving} gives the group up; 0 for no host. */
     record Change(String name, Function<Membership, CompletableFuture<ChangeResult>> call,
             long leaving) {}
 
-    final long number;
-    final int generation;
     final Map<Long, Integer> priorities;
-    final List<Long> founders;
     /** The founders that have not stored the group yet. */
     final Set<Long> uncreated;
     /** The hosts that must have the group. */
@@ -38,14 +35,12 @@ public final class OperatedGroup {
     final Map<Long, Member> mistyped = new TreeMap<>();
 
     private AppliedMembership membership;
-    private long acknowledgedCount;
 
-    public OperatedGroup(long number, int generation, List<Long> founders,
+    public OperatedGroup(OperatedCluster cluster, long number, int generation, List<Long> founders,
             Map<Long, Integer> priorities) {
-        this.number = number;
-        this.generation = generation;
+        super(cluster.sim, number, generation, founders,
+                Settings.inMemory(config -> config.proposalTimeout(DEFAULT_PROPOSAL_TIMEOUT)));
         this.priorities = priorities;
-        this.founders = List.copyOf(founders);
         uncreated = new TreeSet<>(founders);
         hosts = new TreeSet<>(founders);
         membership = AppliedMembership.of(0, ConfState.ofVoters(founders));
@@ -64,19 +59,5 @@ public final class OperatedGroup {
         if (index > membership.index()) {
             membership = AppliedMembership.of(index, confState);
         }
-    }
-
-    /** Checks the result of a write that began after the last acknowledged one. */
-    void acknowledged(long count) {
-        if (count <= acknowledgedCount) {
-            throw new BrokenPromise("an operator loses no write", this + " counts " + count
-                    + " writes after it had counted " + acknowledgedCount);
-        }
-        acknowledgedCount = count;
-    }
-
-    @Override
-    public String toString() {
-        return "group " + number + "/" + generation;
     }
 }

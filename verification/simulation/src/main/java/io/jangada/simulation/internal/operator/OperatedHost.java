@@ -1,25 +1,19 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.operator;
 
-import static java.util.Objects.requireNonNull;
-
-import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.AlreadyBegunException;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryState;
-import io.jangada.raftnode.MemoryStateMachine;
-import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
-import io.jangada.simulation.internal.kit.MemberLoops;
-import io.jangada.simulation.internal.kit.Testbed;
-import io.jangada.wal.WalConfig;
-import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.simulation.internal.hosts.Journal;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** A machine of an {@link OperatedCluster}: its disk, its address, its fault, and the library's host that runs on it. */
+/** A host of an {@link OperatedCluster}: its fault, and the application that starts its groups. */
 public final class OperatedHost {
-    static final int LOG_BYTES_MAX = 4 * Testbed.SEGMENT_BYTES;
+    static final int LOG_BYTES_MAX = 4 * SimCluster.SEGMENT_BYTES;
 
     /** A fault lasts until the operator repairs it. */
     public enum State {
@@ -40,22 +33,19 @@ public final class OperatedHost {
         RESTORES_SLOWLY
     }
 
-    private record Running(MemberLoops loops, RaftHost host, Map<Long, RaftNode<Long>> nodes) {}
-
     final long id;
+    final Machine machine;
     private final OperatedCluster cluster;
     /** The groups that the application has on this host, by number. */
     private final Map<Long, OperatedGroup> kept = new TreeMap<>();
-    private MemoryDisk disk = MemoryDisk.withWindowsRules();
-    private @Nullable Running process;
     private State state = State.DOWN;
     private OptionalLong blockedSinceNanos = OptionalLong.empty();
-    private int port = 1;
     private boolean wasWiped;
 
     OperatedHost(long id, OperatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
+        machine = cluster.sim.machine(id);
     }
 
     State state() {
@@ -69,53 +59,39 @@ public final class OperatedHost {
     /** For how long the simulator has seen entries wait for the blocked apply thread. Without work, the host cannot notice that fault. */
     Duration blockedFor() {
         if (state == State.APPLY_BLOCKED && blockedSinceNanos.isEmpty()
-                && requireNonNull(process).nodes().values().stream().map(RaftNode::status)
+                && kept.values().stream().flatMap(group -> node(group).stream()).map(RaftNode::status)
                         .anyMatch(status -> status.applied() < status.commit())) {
-            blockedSinceNanos = OptionalLong.of(cluster.nanos());
+            blockedSinceNanos = OptionalLong.of(cluster.bed.nanos());
         }
-        return Duration.ofNanos(cluster.nanos() - blockedSinceNanos.orElse(cluster.nanos()));
+        return Duration.ofNanos(cluster.bed.nanos() - blockedSinceNanos.orElse(cluster.bed.nanos()));
     }
 
     boolean wasWiped() {
         return wasWiped;
     }
 
-    MemoryDisk disk() {
-        return disk;
-    }
-
     Member member() {
-        return Member.of(id, "host" + id + ":" + port);
+        return cluster.sim.links.member(id);
     }
 
     /** The member of {@code group}, if it runs here. */
-    public Optional<RaftNode<Long>> node(OperatedGroup group) {
-        return process == null || !group.equals(kept.get(group.number))
-                ? Optional.empty()
-                : Optional.ofNullable(process.nodes().get(group.number))
-                        .filter(node -> !node.status().stopped());
+    public Optional<RaftNode<Journal.Sum>> node(OperatedGroup group) {
+        return machine.member(group).map(SimMember::node);
     }
 
     /** For a host that runs. */
     boolean reaches(OperatedHost other) {
-        return other == this || requireNonNull(process).host().network().isConnected(other.id);
+        return other == this || machine.host().network().isConnected(other.id);
     }
 
     /** Begins a fault of a host that runs. {@code DOWN} is a crash of the machine. */
     public void suffer(State fault) {
-        Running running = requireNonNull(process);
         enter(fault);
         switch (fault) {
-            case DOWN -> {
-                running.loops().end();
-                running.host().network().close();
-                disk = disk.afterCrash();
-                process = null;
-            }
-            case CUT_OFF -> cluster.hub.isolate(id);
-            case DISK_HANGS -> running.loops().pause(running.loops().find("wal-").orElseThrow());
-            case APPLY_BLOCKED ->
-                running.loops().pause(running.loops().find("apply-").orElseThrow());
+            case DOWN -> machine.crash();
+            case CUT_OFF -> cluster.sim.links.isolate(id);
+            case DISK_HANGS -> machine.blockDisk();
+            case APPLY_BLOCKED -> machine.blockApplyThread();
             case SOUND, RESTORES_SLOWLY -> {
             }
         }
@@ -123,40 +99,30 @@ public final class OperatedHost {
 
     /** Closes a sound host in order. */
     void close() {
-        cluster.result(requireNonNull(process).host().closeAsync(), "the close of host " + id);
-        suffer(State.DOWN);
+        machine.close();
+        enter(State.DOWN);
     }
 
-    /** For a host that is down. */
-    void moveToNewAddress() {
-        port++;
-    }
-
-    /** For a host that is down. */
     void wipe() {
-        disk = MemoryDisk.withWindowsRules();
+        machine.wipe();
+        enter(State.DOWN);
         wasWiped = true;
     }
 
     /** Ends the fault, and brings the groups to the wanted state. */
     public void repair() throws IOException {
         enter(State.SOUND);
-        cluster.reconnect();
-        if (process == null) {
-            MemberLoops loops = new MemberLoops(cluster.time, Long.toString(id), 1);
-            process = new Running(loops, cluster.builder(id).disk(disk).loops(loops)
-                    .logDiskBytesMax(LOG_BYTES_MAX)
-                    .wal(new WalConfig(Testbed.SEGMENT_BYTES, 2 * Testbed.COMMAND_BYTES_MAX,
-                            Testbed.SEGMENT_BYTES / 2))
-                    .open(), new TreeMap<>());
+        cluster.sim.links.reconnect(id);
+        if (!machine.isUp()) {
+            machine.open(builder -> builder.balanceLeaders(cluster.balances)
+                    .logDiskBytesMax(LOG_BYTES_MAX));
         }
-        process.loops().wake();
-        cluster.time.runFor(Duration.ofMillis(1)); // The loops work off their tasks before the next blocking call.
+        machine.resume();
         reconcile();
     }
 
     private void enter(State next) {
-        cluster.tell("host " + id + " is " + next);
+        cluster.bed.tell("host " + id + " is " + next);
         state = next;
         blockedSinceNanos = OptionalLong.empty();
     }
@@ -166,46 +132,39 @@ public final class OperatedHost {
         if (state != State.SOUND) {
             return;
         }
-        Running running = requireNonNull(process);
         for (OperatedGroup group : List.copyOf(kept.values())) {
-            boolean isWanted = cluster.groups().contains(group) && group.hosts.contains(id);
-            if ((!isWanted || group.stopped.contains(id))
-                    && running.nodes().remove(group.number) != null) {
-                cluster.result(running.host().stop(group.number), "the stop of " + group);
-            }
-            if (!isWanted) {
-                running.host().destroy(group.number);
+            if (!cluster.groups().contains(group) || !group.hosts.contains(id)) {
+                machine.destroy(group);
                 kept.remove(group.number);
+            } else if (group.stopped.contains(id) && machine.started(group).isPresent()) {
+                machine.stop(group);
             }
         }
         for (OperatedGroup group : cluster.groups()) {
             if (group.hosts.contains(id) && !group.stopped.contains(id)
-                    && !running.nodes().containsKey(group.number)) {
-                start(running, group);
+                    && machine.started(group).isEmpty()) {
+                start(group);
             }
         }
     }
 
-    private void start(Running running, OperatedGroup group) throws IOException {
+    private void start(OperatedGroup group) throws IOException {
         boolean founds = group.uncreated.remove(id);
         // An application whose members have never changed keeps its first configuration, also after it has lost its disk.
         GroupStart how = founds || (group.membership().index() == 0 && group.founders.contains(id))
                 ? GroupStart.NEW
                 : GroupStart.JOIN;
-        GroupConfig config = GroupConfig
-                .builder(group.number, how,
-                        cluster.members(group,
-                                how == GroupStart.NEW ? group.founders : group.hosts))
-                .limits(GroupLimits.DEFAULT.withProposalBytesMax(Testbed.COMMAND_BYTES_MAX))
-                .build();
+        GroupConfig config = group.configOf(how,
+                (how == GroupStart.NEW ? group.founders : group.hosts).stream()
+                        .map(host -> group.mistyped.getOrDefault(host, cluster.host(host).member()))
+                        .toList());
         if (kept.put(group.number, group) == null) {
             if (founds) {
-                running.host().declareNew(group.number);
+                machine.host().declareNew(group.number);
             }
-            running.host().create(config, group.generation);
+            machine.host().create(config, group.history().generation());
         }
-        RaftNode<Long> node = running.host().start(config, new MemoryStateMachine<>(new Count()));
-        running.nodes().put(group.number, node);
+        RaftNode<Journal.Sum> node = machine.start(group, config).node();
         node.leaderPriorities(group.priorities);
         node.addObserver(new RaftObserver() {
             @Override
@@ -214,36 +173,20 @@ public final class OperatedHost {
             }
 
             @Override
+            public void restored(AppliedState at) {
+                if (state == State.RESTORES_SLOWLY) {
+                    suffer(State.APPLY_BLOCKED);
+                }
+            }
+
+            @Override
             public void stopped(Optional<Throwable> failure) {
                 // A founder may start only after the group has removed it, or after its next generation has begun.
                 failure.filter(cause -> !(cause instanceof AlreadyBegunException
                         && (group.membership().lacks(id) || !cluster.groups().contains(group))))
-                        .ifPresent(cause -> cluster.broke(new IllegalStateException(
+                        .ifPresent(cause -> cluster.bed.broke(new IllegalStateException(
                                 group + " has failed on host " + id + ": " + cause, cause)));
             }
         });
-    }
-
-    /** Counts the writes of a group. */
-    private final class Count implements MemoryState<Long> {
-        private long count;
-
-        @Override
-        public Long apply(Bytes command) {
-            return ++count;
-        }
-
-        @Override
-        public Bytes save() {
-            return Bytes.utf8(Long.toString(count));
-        }
-
-        @Override
-        public void load(Bytes saved) {
-            count = Long.parseLong(saved.toUtf8());
-            if (state == State.RESTORES_SLOWLY) {
-                suffer(State.APPLY_BLOCKED);
-            }
-        }
     }
 }

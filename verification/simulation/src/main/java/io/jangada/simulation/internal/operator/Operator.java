@@ -9,9 +9,10 @@ import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
+import io.jangada.simulation.internal.hosts.Journal;
+import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Step;
-import io.jangada.simulation.internal.kit.Testbed;
 import io.jangada.simulation.internal.kit.Trace;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.seed.Seeds;
@@ -43,8 +44,7 @@ public final class Operator {
     private static final int BURST_WRITES = 120;
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(15);
-    private static final Bytes SMALL = Bytes.utf8("write");
-    private static final Bytes LARGE = Bytes.wrap(new byte[Testbed.COMMAND_BYTES_MAX]);
+    private static final Bytes LARGE = Bytes.wrap(new byte[SimCluster.COMMAND_BYTES_MAX]);
 
     private final Chance chance;
     private final OperatedCluster cluster;
@@ -54,11 +54,10 @@ public final class Operator {
     private final OperatedGroup directory;
 
     public Operator(long seed, Trace trace) {
-        chance = Chance.of(seed, "operator");
         cluster = new OperatedCluster(seed, trace);
+        chance = cluster.bed.chance;
         checks = new OperatorChecks(cluster);
-        directory = new OperatedGroup(1, 0, cluster.hosts().stream().map(host -> host.id).toList(),
-                Map.of());
+        directory = new OperatedGroup(cluster, 1, 0, cluster.sim.ids, Map.of());
         typos = new OperatorTypos(cluster, chance, directory);
     }
 
@@ -76,7 +75,7 @@ public final class Operator {
                 this::mistype);
         try {
             cluster.add(directory);
-            cluster.add(new OperatedGroup(FIXED_COUNT, 0, directory.founders, Map.of()));
+            cluster.add(new OperatedGroup(cluster, FIXED_COUNT, 0, directory.founders, Map.of()));
             create();
             create();
             repairAll();
@@ -84,9 +83,9 @@ public final class Operator {
                 chance.oneOf(steps).make();
                 cluster.reconcile();
                 if (chance.once(2)) { // Otherwise the next step comes before anybody has noticed this one.
-                    cluster.time.runFor(chance.span(Duration.ZERO, PAUSE_MAX));
+                    cluster.bed.time.runFor(chance.span(Duration.ZERO, PAUSE_MAX));
                     cluster.groups().stream().filter(_ -> chance.once(2))
-                            .forEach(group -> checks.serves(group, SMALL));
+                            .forEach(group -> checks.serves(group, group.nextCommand()));
                 }
             }
             repairAll();
@@ -121,7 +120,7 @@ public final class Operator {
         for (OperatedHost host : cluster.hosts()) {
             host.repair();
         }
-        cluster.groups().forEach(group -> checks.serves(group, SMALL));
+        cluster.groups().forEach(group -> checks.serves(group, group.nextCommand()));
     }
 
     /** A change of members often follows, because a stopped member on a sound host is the easiest to overlook. */
@@ -132,10 +131,10 @@ public final class Operator {
         } else {
             group.stopped.clear();
         }
-        cluster.tell(group + " is stopped on " + group.stopped);
+        cluster.bed.tell(group + " is stopped on " + group.stopped);
         cluster.reconcile();
         if (chance.once(2)) {
-            cluster.time.runFor(chance.span(Duration.ZERO, CATCH_UP));
+            cluster.bed.time.runFor(chance.span(Duration.ZERO, CATCH_UP));
             changeMembers(group);
         }
     }
@@ -151,11 +150,11 @@ public final class Operator {
         if (count == GROUPS_MAX || (count > FIXED_COUNT + 1 && chance.once(2))) {
             OperatedGroup old = anyGroup();
             if (founders.stream().noneMatch(id -> keepsJoining(cluster.host(id), old))) {
-                cluster.add(
-                        new OperatedGroup(old.number, old.generation + 1, founders, priorities));
+                cluster.add(new OperatedGroup(cluster, old.number, old.history().generation() + 1,
+                        founders, priorities));
             }
         } else {
-            cluster.add(new OperatedGroup(count + 1L, 0, founders, priorities));
+            cluster.add(new OperatedGroup(cluster, count + 1L, 0, founders, priorities));
         }
     }
 
@@ -196,7 +195,7 @@ public final class Operator {
 
     private void continueChange(OperatedGroup group) {
         OperatedGroup.Change change = group.change;
-        Optional<RaftNode<Long>> leader = cluster.leader(group);
+        Optional<RaftNode<Journal.Sum>> leader = cluster.leader(group);
         if (change == null || leader.isEmpty()) {
             return;
         }
@@ -204,13 +203,13 @@ public final class Operator {
         RaftStatus before = leader.get().status();
         boolean mustKeepMajority = checks.hasMajority(group)
                 && before.applied() == before.last().index() && !before.confState().isJoint();
-        RaftNode<Long> caller = chance.once(2)
+        RaftNode<Journal.Sum> caller = chance.once(2)
                 ? leader.get()
                 : chance.oneOf(cluster.hosts().stream().flatMap(host -> host.node(group).stream())
                         .toList());
-        ChangeResult result = cluster.result(change.call().apply(caller.membership()),
+        ChangeResult result = cluster.bed.result(change.call().apply(caller.membership()),
                 change.name());
-        cluster.tell(group + ", " + change.name() + " on host " + caller.status().memberId() + ": "
+        cluster.bed.tell(group + ", " + change.name() + " on host " + caller.status().memberId() + ": "
                 + result);
         if (mustKeepMajority) {
             checks.keepsMajority(group, change.name());
@@ -228,9 +227,9 @@ public final class Operator {
     }
 
     private void mistype() throws IOException {
-        if (cluster.locates) {
+        if (cluster.sim.links.locates()) {
             typos.mistype(anyGroup(), sound());
-            checks.serves(directory, SMALL);
+            checks.serves(directory, directory.nextCommand());
         }
     }
 
@@ -238,14 +237,14 @@ public final class Operator {
     private void moveToNewAddresses() throws IOException {
         List<OperatedHost> moving = chance.once(2) ? sound() : List.of(chance.oneOf(sound()));
         moving.forEach(OperatedHost::close);
-        moving.forEach(OperatedHost::moveToNewAddress);
-        cluster.tell("new addresses: " + moving.stream().map(OperatedHost::member).toList());
+        moving.forEach(host -> cluster.sim.links.changeAddress(host.id));
+        cluster.bed.tell("new addresses: " + moving.stream().map(OperatedHost::member).toList());
         for (OperatedHost host : moving) {
             host.repair();
         }
-        if (moving.size() == 1 && checks.serves(directory, SMALL)) {
-            cluster.leader(directory).ifPresent(leader -> cluster.tell("the update: "
-                    + cluster.result(
+        if (moving.size() == 1 && checks.serves(directory, directory.nextCommand())) {
+            cluster.leader(directory).ifPresent(leader -> cluster.bed.tell("the update: "
+                    + cluster.bed.result(
                             leader.membership().update(moving.getFirst().member(), Bytes.EMPTY),
                             "an update")));
         }
@@ -256,16 +255,14 @@ public final class Operator {
         repairAll();
         cluster.groups().forEach(this::continueChange);
         cluster.reconcile();
-        cluster.time.runFor(CATCH_UP);
+        cluster.bed.time.runFor(CATCH_UP);
         OperatedHost host = chance.oneOf(cluster.hosts());
         List<OperatedGroup> its = cluster.groups().stream()
                 .filter(group -> group.hosts.contains(host.id)).toList();
         if (its.stream().allMatch(group -> group.change == null && isWhole(group))) {
-            host.suffer(OperatedHost.State.DOWN);
             host.wipe();
-            cluster.tell("host " + host.id + " has a new disk");
             host.repair();
-            cluster.time.runFor(PAUSE_MAX);
+            cluster.bed.time.runFor(PAUSE_MAX);
             its.stream().filter(group -> !isWhole(group)).findFirst().ifPresent(group -> {
                 throw new BrokenPromise("a host with a new disk is repaired",
                         checks.describe(group));
@@ -283,14 +280,14 @@ public final class Operator {
         OperatedGroup group = chance.oneOf(cluster.groups());
         Consistency how = chance.oneOf(List.of(Consistency.LINEARIZABLE, Consistency.atLeast(1),
                 Consistency.within(PAUSE_MAX)));
-        cluster.result(CompletableFuture.allOf(cluster.hosts().stream()
+        cluster.bed.result(CompletableFuture.allOf(cluster.hosts().stream()
                 .flatMap(host -> host.node(group).stream()).map(node -> node.read(how))
                 .toArray(CompletableFuture<?>[]::new)), "a read of " + group + " (" + how + ")");
     }
 
     /** Writes several times the limit of a log. A leader without a majority gets writes too, which it cannot commit. */
     private void burst() throws IOException {
-        cluster.tell("a burst of writes");
+        cluster.bed.tell("a burst of writes");
         for (int i = 0; i < BURST_WRITES; i++) {
             OperatedGroup group = chance.once(2) ? directory : anyGroup();
             if (!checks.serves(group, LARGE)) {

@@ -2,13 +2,11 @@
 package io.jangada.simulation.internal.operator;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.ProposalResult;
-import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.simulation.internal.check.LogSpace;
+import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.MemberFiles;
-import io.jangada.simulation.internal.kit.Testbed;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -17,8 +15,6 @@ import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The promises that an {@link OperatedCluster} keeps while its faults last. The simulator's own knowledge of the faults decides who is
@@ -46,19 +42,18 @@ record OperatorChecks(OperatedCluster cluster) {
 
     /** Writes at the leader of {@code group} until that succeeds, as long as a majority is healthy. Returns whether it has succeeded. */
     boolean serves(OperatedGroup group, Bytes command) {
-        long endNanos = cluster.nanos() + SERVES_WITHIN.toNanos();
+        long endNanos = cluster.bed.nanos() + SERVES_WITHIN.toNanos();
         while (group.membership().isMajority(id -> isHealthy(cluster.host(id), group))) {
-            Optional<RaftNode<Long>> leader = cluster.leader(group);
-            if (leader.isPresent() && cluster.result(leader.get().propose(command),
-                    "a write to " + group) instanceof ProposalResult.Applied<Long> applied) {
-                group.acknowledged(applied.result());
+            if (cluster.sim.leaders(group).findFirst()
+                    .filter(leader -> cluster.bed.result(leader.write(command), "a write to " + group))
+                    .isPresent()) {
                 return true;
             }
-            if (cluster.nanos() > endNanos) {
+            if (cluster.bed.nanos() > endNanos) {
                 throw new BrokenPromise("a healthy majority serves", "no write within "
                         + SERVES_WITHIN.toSeconds() + " s in " + describe(group));
             }
-            cluster.time.runFor(RETRY);
+            cluster.bed.time.runFor(RETRY);
         }
         return false;
     }
@@ -75,15 +70,15 @@ record OperatorChecks(OperatedCluster cluster) {
     void logKeepsItsBound(OperatedHost host) throws IOException {
         long bytes = 0;
         long lastBytes = 0;
-        for (String name : host.disk().list(MemberFiles.LOG).stream().sorted().toList()) {
+        for (String name : host.machine.disk().list(MemberFiles.LOG).stream().sorted().toList()) {
             if (LogSpace.isSegment(Path.of(name))) {
-                try (DiskFile file = host.disk().open(MemberFiles.LOG.resolve(name))) {
+                try (DiskFile file = host.machine.disk().open(MemberFiles.LOG.resolve(name))) {
                     bytes += lastBytes;
                     lastBytes = file.bytes();
                 }
             }
         }
-        long excessBytes = bytes - OperatedHost.LOG_BYTES_MAX - 4 * Testbed.SEGMENT_BYTES;
+        long excessBytes = bytes - OperatedHost.LOG_BYTES_MAX - 4 * SimCluster.SEGMENT_BYTES;
         if (excessBytes > 0 && excessBytes > 4 * keptBytes(host)) {
             throw new BrokenPromise("the log keeps its bound",
                     "host " + host.id + " has " + bytes + " bytes of closed segments, and "
@@ -94,8 +89,8 @@ record OperatorChecks(OperatedCluster cluster) {
 
     private long keptBytes(OperatedHost host) throws IOException {
         long bytes = 0;
-        for (WalRecovery.Group stored : Wal.read(host.disk().copy(), MemberFiles.LOG,
-                WalConfig.DEFAULT, new WalIdentity(Testbed.CLUSTER_ID, host.id))) {
+        for (WalRecovery.Group stored : Wal.read(host.machine.disk().copy(), MemberFiles.LOG,
+                WalConfig.DEFAULT, new WalIdentity(SimCluster.ID, host.id))) {
             long applied = cluster.groups().stream()
                     .filter(group -> group.number == stored.group() && host.works())
                     .flatMap(group -> host.node(group).stream())
@@ -107,14 +102,7 @@ record OperatorChecks(OperatedCluster cluster) {
     }
 
     String describe(OperatedGroup group) {
-        return group + " with " + group.membership().confState() + ": " + group.hosts.stream()
-                .map(cluster::host)
-                .map(host -> "host " + host.id + " is " + host.state() + ", " + host.node(group)
-                        .map(RaftNode::status)
-                        .map(status -> "leader=%s term=%s applied=%s last=%s votes=%s %s".formatted(
-                                status.leader(), status.term(), status.applied(), status.last(),
-                                status.votes(), status.confState()))
-                        .orElse("not running"))
-                .collect(Collectors.joining("; "));
+        return cluster.sim.describe(group) + "; the hosts are "
+                + cluster.hosts().stream().map(OperatedHost::state).toList();
     }
 }

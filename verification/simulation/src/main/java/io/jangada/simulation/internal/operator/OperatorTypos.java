@@ -5,6 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftNode;
+import io.jangada.simulation.internal.hosts.Journal;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.seed.Chance;
 import java.io.IOException;
@@ -25,7 +26,7 @@ record OperatorTypos(OperatedCluster cluster, Chance chance, OperatedGroup bysta
 
     /** The argument for a call that the operator repeats until it is done. */
     Member maybeWrong(OperatedHost host) {
-        return cluster.locates && chance.once(4) ? wrong(host) : host.member();
+        return cluster.sim.links.locates() && chance.once(4) ? wrong(host) : host.member();
     }
 
     /** The address of another host, or of none. */
@@ -45,9 +46,9 @@ record OperatorTypos(OperatedCluster cluster, Chance chance, OperatedGroup bysta
         OperatedHost victim = chance.oneOf(sound);
         OperatedHost caller = chance.oneOf(sound);
         Member wrong = wrong(victim);
-        cluster.time.runFor(FOUND);
+        cluster.bed.time.runFor(FOUND);
         checkKnown(victim, sound, "a host is found at its address");
-        cluster.tell(group + " gets the wrong " + wrong + " on host " + caller.id);
+        cluster.bed.tell(group + " gets the wrong " + wrong + " on host " + caller.id);
         if (victim != caller && chance.once(2)) {
             victim.suffer(OperatedHost.State.DOWN);
         }
@@ -59,14 +60,14 @@ record OperatorTypos(OperatedCluster cluster, Chance chance, OperatedGroup bysta
         }
         victim.repair();
         group.mistyped.clear();
-        cluster.time.runFor(AT_ONCE);
+        cluster.bed.time.runFor(AT_ONCE);
         checkKnown(victim, sound, "a wrong address harms no other group");
     }
 
     /* For a member that is down, an update announces an address. */
-    private void call(RaftNode<Long> node, Member wrong, boolean isUp) {
+    private void call(RaftNode<Journal.Sum> node, Member wrong, boolean isUp) {
         boolean updates = chance.once(2);
-        ChangeResult result = cluster.result(updates
+        ChangeResult result = cluster.bed.result(updates
                 ? node.membership().update(wrong, Bytes.EMPTY)
                 : node.membership().addLearner(wrong), "a call with " + wrong);
         if (result instanceof ChangeResult.Done && (isUp || !updates)) {

@@ -15,8 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** The clients of a {@link ProgramRun}. They wait for no result, and repeat open calls through any host. */
 final class ProgramCalls {
@@ -59,7 +57,7 @@ final class ProgramCalls {
                 ? SessionStateMachine.plain(Bytes.utf8(command))
                 : Bytes.utf8(command);
         long term = run.chance.once(3) ? host.node().status().term() : 0;
-        then(term == 0
+        run.bed.check(term == 0
                 ? host.node().propose(bytes, version)
                 : host.node().proposeAsLeader(bytes, term, version), result -> {
                     if (result instanceof ProposalResult.Applied<?> applied) {
@@ -77,7 +75,7 @@ final class ProgramCalls {
 
     private void callOnce(RaftNode<SessionAnswer<String>> node, String command, int version) {
         Duration within = run.chance.span(Duration.ofMillis(1), Duration.ofSeconds(15));
-        then(Session.callOnce(node, Bytes.utf8(command), version, within), result -> {
+        run.bed.check(Session.callOnce(node, Bytes.utf8(command), version, within), result -> {
             if (result instanceof ProposalResult.Applied<String> applied) {
                 run.history.acknowledged(command, applied.result());
             } else if (result instanceof ProposalResult.Refused) {
@@ -87,7 +85,7 @@ final class ProgramCalls {
     }
 
     private void openSession(RaftNode<SessionAnswer<String>> node) {
-        then(Session.open(node, () -> Instant.EPOCH.plusNanos(run.time.clock().wallNanos())),
+        run.bed.check(Session.open(node, () -> Instant.EPOCH.plusNanos(run.time.clock().wallNanos())),
                 opening -> {
                     if (opening instanceof SessionOpening.Opened<String>(Session<String> session)) {
                         sessions.add(session);
@@ -97,7 +95,7 @@ final class ProgramCalls {
     }
 
     private void attempt(Open call, RaftNode<SessionAnswer<String>> node) {
-        then(call.call().propose(node), result -> {
+        run.bed.check(call.call().propose(node), result -> {
             if (result instanceof SessionResult.Applied<String>(String line)) {
                 run.history.acknowledged(call.command(), line);
                 open.remove(call);
@@ -105,14 +103,5 @@ final class ProgramCalls {
                 open.remove(call);
             }
         });
-    }
-
-    private <T> void then(CompletableFuture<? extends T> future, Consumer<T> check) {
-        CompletableFuture<?> _ = future.thenAccept(check)
-                .whenComplete((_, failure) -> {
-                    if (failure != null) {
-                        run.bed.broke(new IllegalStateException(failure.getMessage(), failure));
-                    }
-                });
     }
 }

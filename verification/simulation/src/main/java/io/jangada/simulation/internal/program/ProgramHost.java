@@ -4,11 +4,7 @@ package io.jangada.simulation.internal.program;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MemoryStateMachine;
-import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.SessionAnswer;
@@ -17,11 +13,10 @@ import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.SupersededException;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimGroup;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
-import io.jangada.simulation.internal.kit.Counter;
-import io.jangada.simulation.internal.kit.MemberLoops;
-import io.jangada.wal.WalConfig;
-import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,58 +24,45 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of a {@link ProgramRun}. Its program starts with other options each time. */
+/** The program on one machine of a {@link ProgramRun}. It starts with other options each time. */
 final class ProgramHost {
-    static final long GROUP = 1;
     static final int VERSION_MAX = 3;
-    private static final long OTHER_GROUP = 2;
-    private static final int COMMAND_BYTES_MAX = 1 << 10;
 
     /**
      * What all hosts of a run have in common.
      *
      * @param sessionsVersion the first version that has sessions
      */
-    record Program(List<Member> founders, int sessionsVersion, boolean isStaged,
-            boolean hasOtherGroup) {}
-
-    private record Running(MemberLoops loops, RaftHost host) {}
+    record Program(SimGroup group, int sessionsVersion, boolean isStaged,
+            Optional<SimGroup> otherGroup) {}
 
     final long id;
+    final Machine machine;
     private final ProgramRun run;
     private final Program program;
     private final AtomicReference<Ledger.Saved> storage = new AtomicReference<>(Ledger.Saved.EMPTY);
-    private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private int version = 1;
     private GroupStart how = GroupStart.NEW;
-    private @Nullable Running process;
     private @Nullable RaftNode<SessionAnswer<String>> withSessions;
     private @Nullable Ledger ledger;
 
-    ProgramHost(long id, ProgramRun run, Program program) {
-        this.id = id;
+    ProgramHost(Machine machine, ProgramRun run, Program program) {
+        id = machine.id;
+        this.machine = machine;
         this.run = run;
         this.program = program;
-    }
-
-    boolean isUp() {
-        return process != null;
     }
 
     int version() {
         return version;
     }
 
-    RaftHost host() {
-        return requireNonNull(process).host();
-    }
-
     RaftNode<?> node() {
-        return host().node(GROUP).orElseThrow();
+        return machine.host().node(program.group().number).orElseThrow();
     }
 
     Optional<RaftNode<?>> otherNode() {
-        return host().node(OTHER_GROUP);
+        return program.otherGroup().flatMap(machine::started).map(SimMember::node);
     }
 
     Optional<RaftNode<SessionAnswer<String>>> sessions() {
@@ -91,46 +73,33 @@ final class ProgramHost {
         return requireNonNull(ledger).lines();
     }
 
-    void crash() {
-        run.bed.tell("host " + id + " crashes");
-        requireNonNull(process).loops().end();
-        host().network().close();
-        disk = disk.afterCrash();
-        process = null;
-    }
-
     /** For a host that is down. */
     void upgrade() {
         version = Math.min(VERSION_MAX, version + 1);
     }
 
-    /** For a host that is down. */
     void wipe() {
-        run.bed.tell("host " + id + " has a new disk");
-        disk = MemoryDisk.withWindowsRules();
+        machine.wipe();
         storage.set(Ledger.Saved.EMPTY);
     }
 
     void open() throws IOException {
-        MemberLoops loops = new MemberLoops(run.time, Long.toString(id), 1);
-        process = new Running(loops,
-                run.bed.builder(id, run.bed.network(id)).disk(disk).loops(loops).version(version)
-                        .wal(new WalConfig(32 << 10, 2 * COMMAND_BYTES_MAX, 16 << 10)).open());
+        machine.open(builder -> builder.version(version));
         startGroup();
-        if (program.hasOtherGroup()) {
-            host().start(config(OTHER_GROUP, GroupStart.NEW),
-                    new MemoryStateMachine<>(new Counter()));
+        if (program.otherGroup().isPresent()) {
+            SimGroup other = program.otherGroup().get();
+            machine.start(other, other.config(GroupStart.NEW, other.founders));
         }
     }
 
     void stopGroup() {
-        run.bed.result(host().stop(GROUP));
+        machine.stop(program.group());
     }
 
     /** Gives the group up, and waits to be added to its next generation. */
     void rejoin() throws IOException {
-        stopGroup();
-        host().destroy(GROUP);
+        machine.destroy(program.group());
+        program.group().outdated().remove(id);
         storage.set(Ledger.Saved.EMPTY);
         how = GroupStart.JOIN;
         startGroup();
@@ -138,15 +107,17 @@ final class ProgramHost {
 
     void startGroup() throws IOException {
         ledger = new Ledger(version, run.history, storage);
-        StateMachine<String> machine = program.isStaged() ? ledger.staged() : ledger;
+        SimGroup group = program.group();
+        GroupConfig config = group.config(how, group.founders);
+        StateMachine<String> state = program.isStaged() ? ledger.staged() : ledger;
         SessionLimits limits = new SessionLimits(run.chance.between(1, 8),
                 run.chance.between(200, 3_000), Duration.ofSeconds(run.chance.between(4, 120)));
         run.bed.tell("host " + id + " starts the group in version " + version + " with " + limits);
         if (version < program.sessionsVersion()) {
-            host().start(config(GROUP, how), machine);
+            machine.start(group, config, state);
         } else {
-            var wrapped = new SessionStateMachine<>(machine, Ledger.CODEC, limits);
-            withSessions = host().start(config(GROUP, how),
+            var wrapped = new SessionStateMachine<>(state, Ledger.CODEC, limits);
+            withSessions = machine.start(group, config,
                     program.sessionsVersion() > 1
                             ? wrapped.addedInVersion(program.sessionsVersion())
                             : wrapped);
@@ -165,14 +136,5 @@ final class ProgramHost {
                                 "the group has failed on host " + id + ": " + cause, cause)));
             }
         });
-    }
-
-    private GroupConfig config(long group, GroupStart start) {
-        return GroupConfig.builder(group, start, program.founders())
-                .snapshotCount(run.chance.oneOf(List.of(7L, 40L, 100_000L)))
-                .catchUpEntries(run.chance.oneOf(List.of(0L, 5_000L)))
-                .limits(GroupLimits.DEFAULT.withProposalBytesMax(COMMAND_BYTES_MAX)
-                        .withApplyBatchCountMax(run.chance.between(1, 20)))
-                .build();
     }
 }

@@ -1,14 +1,16 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.program;
 
-import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.Member;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.RecoveryPlan;
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimGroup;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Step;
 import io.jangada.simulation.internal.kit.Testbed;
@@ -20,11 +22,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * The life of a program that embeds the library, in a virtual time of its own. Its hosts restart with other options and versions, and its
@@ -42,7 +43,8 @@ public final class ProgramRun {
     final Chance chance;
     final VirtualEventLoops time;
     final ProgramHistory history = new ProgramHistory();
-    private final LoopbackHub hub;
+    private final SimCluster cluster;
+    private final SimGroup group;
     private final List<ProgramHost> hosts;
     private final ProgramCalls calls = new ProgramCalls(this);
 
@@ -50,13 +52,23 @@ public final class ProgramRun {
         bed = new Testbed(seed, "program", trace);
         chance = bed.chance;
         time = bed.time;
-        hub = bed.hub;
-        List<Member> founders = LongStream.rangeClosed(1, chance.between(3, 5))
-                .mapToObj(Testbed::member).toList();
-        var program = new ProgramHost.Program(founders, chance.between(1, 2), chance.once(2),
-                chance.once(2));
-        hosts = founders.stream().map(one -> new ProgramHost(one.id(), this, program)).toList();
+        cluster = new SimCluster(bed, chance.between(3, 5));
+        var settings = SimGroup.Settings.inMemory(this::tune);
+        group = new SimGroup(cluster, 1, 0, cluster.ids, settings);
+        var program = new ProgramHost.Program(group, chance.between(1, 2), chance.once(2),
+                Optional.of(new SimGroup(cluster, 2, 0, cluster.ids, settings))
+                        .filter(_ -> chance.once(2)));
+        hosts = cluster.ids.stream().map(id -> new ProgramHost(cluster.machine(id), this, program))
+                .toList();
         bed.tell(program.toString());
+    }
+
+    private GroupConfig.Builder tune(GroupConfig.Builder config) {
+        return config.proposalTimeout(SimGroup.DEFAULT_PROPOSAL_TIMEOUT)
+                .snapshotCount(chance.oneOf(List.of(7L, 40L, 100_000L)))
+                .catchUpEntries(chance.oneOf(List.of(0L, 5_000L)))
+                .limits(GroupLimits.DEFAULT.withProposalBytesMax(SimCluster.COMMAND_BYTES_MAX)
+                        .withApplyBatchCountMax(chance.between(1, 20)));
     }
 
     public static boolean takesPart(Scenario scenario) {
@@ -100,7 +112,7 @@ public final class ProgramRun {
     }
 
     private void restart(List<ProgramHost> some) throws IOException {
-        some.forEach(ProgramHost::crash);
+        some.forEach(host -> host.machine.crash());
         some.stream().filter(_ -> chance.once(2)).forEach(ProgramHost::upgrade);
         for (ProgramHost host : some) {
             host.open();
@@ -109,19 +121,16 @@ public final class ProgramRun {
 
     private void isolate() {
         heal();
-        hub.isolate(chance.oneOf(hosts).id);
+        cluster.links.isolate(chance.oneOf(hosts).id);
     }
 
     private void heal() {
-        hub.healLinks();
-        hosts.forEach(from -> hosts.stream().filter(to -> to != from)
-                .forEach(to -> hub.connect(from.id, to.id)));
+        cluster.ids.forEach(cluster.links::reconnect);
     }
 
     private void replaceDisk() throws IOException {
         settle();
         ProgramHost host = chance.oneOf(hosts);
-        host.crash();
         host.wipe();
         host.open();
         time.runFor(Duration.ofSeconds(10));
@@ -131,7 +140,7 @@ public final class ProgramRun {
     private void repair() throws IOException {
         heal();
         for (ProgramHost host : hosts) {
-            if (!host.isUp()) {
+            if (!host.machine.isUp()) {
                 host.open();
             } else if (host.node().status().stopped()) {
                 host.stopGroup();
@@ -172,7 +181,7 @@ public final class ProgramRun {
                     () -> chosen.otherNode().filter(this::isWhole).isPresent());
         }
         await("a survivor serves", () -> chosen.node().status().isLeader());
-        send(hosts.stream().filter(ProgramHost::isUp).toList());
+        send(hosts.stream().filter(host -> host.machine.isUp()).toList());
         List<ProgramHost> old = hosts.stream().filter(host -> host != chosen).toList();
         checkFence(chosen, old);
         for (ProgramHost host : old) {
@@ -189,12 +198,9 @@ public final class ProgramRun {
         bed.tell(loss + " on all but " + survivors.stream().map(host -> host.id).toList());
         hosts.stream().filter(host -> !survivors.contains(host)).forEach(host -> {
             switch (loss) {
-                case HOSTS_CRASH -> host.crash();
+                case HOSTS_CRASH -> host.machine.crash();
                 case GROUPS_STOP -> host.stopGroup();
-                case LINKS_FAIL -> survivors.forEach(survivor -> {
-                    hub.cut(host.id, survivor.id);
-                    hub.cut(survivor.id, host.id);
-                });
+                case LINKS_FAIL -> cluster.links.partition(host.id);
             }
         });
     }
@@ -217,7 +223,8 @@ public final class ProgramRun {
         bed.tell("host " + chosen.id + " recovers: " + plan);
         history.recovered(plan);
         chosen.stopGroup();
-        chosen.host().recover(plan);
+        chosen.machine.host().recover(plan);
+        group.recovered(chosen.id, cluster.ids, plan.generation());
         if (chance.once(3)) {
             restart(List.of(chosen));
         } else {
@@ -233,41 +240,35 @@ public final class ProgramRun {
                 () -> old.stream().allMatch(host -> host.node().status().stopped()));
         time.runFor(Duration.ofSeconds(1));
         if (chance.once(2)) {
-            hub.isolate(chosen.id);
+            cluster.links.isolate(chosen.id);
             restart(old);
             if (!old.stream().allMatch(host -> host.node().status().stopped())) {
                 throw new BrokenPromise("old members are fenced",
-                        "one runs after a restart: " + describe());
+                        "one runs after a restart: " + cluster.describe(group));
             }
             heal();
         }
     }
 
     private void add(ProgramHost host) {
-        long endNanos = time.clock().nanos() + Testbed.WAIT_MAX.toNanos();
+        long endNanos = bed.nanos() + Testbed.WAIT_MAX.toNanos();
         while (!host.node().status().confState().voters().contains(host.id)
                 || !host.node().status().votes()) {
-            if (time.clock().nanos() > endNanos) {
+            if (bed.nanos() > endNanos) {
                 throw new BrokenPromise("a recovered group grows",
-                        "host " + host.id + " is no voter: " + describe());
+                        "host " + host.id + " is no voter: " + cluster.describe(group));
             }
             hosts.stream().map(ProgramHost::node).filter(node -> node.status().isLeader())
                     .findFirst()
                     .ifPresent(leader -> bed.tell("the addition of " + host.id + ": "
                             + bed.result(leader
                                     .membership()
-                                    .addVoter(Testbed.member(host.id), Duration.ofSeconds(10)))));
+                                    .addVoter(cluster.links.member(host.id), Duration.ofSeconds(10)))));
             time.runFor(Duration.ofMillis(500));
         }
     }
 
     private void await(String promise, BooleanSupplier reached) {
-        bed.await(promise, reached, this::describe);
-    }
-
-    private String describe() {
-        return hosts.stream().filter(ProgramHost::isUp)
-                .flatMap(host -> host.host().node(ProgramHost.GROUP).stream())
-                .map(node -> node.details().toString()).collect(Collectors.joining("; "));
+        bed.await(promise, reached, () -> cluster.describe(group));
     }
 }

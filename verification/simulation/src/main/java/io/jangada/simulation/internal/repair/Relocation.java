@@ -4,6 +4,8 @@ package io.jangada.simulation.internal.repair;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Membership;
+import io.jangada.simulation.internal.hosts.Links;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.Testbed;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,13 +31,13 @@ final class Relocation {
 
     /** A move, or an addition or a removal if the other ID is 0. */
     private record Change(long leaving, long coming) {
-        CompletableFuture<ChangeResult> call(Membership members) {
+        CompletableFuture<ChangeResult> call(Membership members, Links links) {
             if (coming == 0) {
                 return members.remove(leaving);
             }
             return leaving == 0
-                    ? members.addVoter(Testbed.member(coming), CATCH_UP)
-                    : members.move(leaving, Testbed.member(coming), CATCH_UP);
+                    ? members.addVoter(links.member(coming), CATCH_UP)
+                    : members.move(leaving, links.member(coming), CATCH_UP);
         }
 
         Set<Long> after(Set<Long> voters) {
@@ -45,7 +47,7 @@ final class Relocation {
         }
     }
 
-    private record Call(Machine.Started caller, CompletableFuture<ChangeResult> result) {}
+    private record Call(SimMember caller, CompletableFuture<ChangeResult> result) {}
 
     private final RepairCluster cluster;
     private final Testbed bed;
@@ -95,7 +97,7 @@ final class Relocation {
     /** Makes the next call, if one is due. */
     void advance() throws IOException {
         calls.removeIf(
-                call -> call.result().isDone() || !cluster.members(group).contains(call.caller()));
+                call -> call.result().isDone() || !cluster.sim.members(group).contains(call.caller()));
         if (isIdle() || !calls.isEmpty()) {
             return;
         }
@@ -105,9 +107,9 @@ final class Relocation {
         Change current = change;
         if (isInForce(current.after(group.voters))) {
             finish(current);
-        } else if (bed.time.clock().nanos() >= retryNanos) {
-            retryNanos = bed.time.clock().nanos() + RETRY.toNanos();
-            call(current.toString(), current::call);
+        } else if (bed.nanos() >= retryNanos) {
+            retryNanos = bed.nanos() + RETRY.toNanos();
+            call(current.toString(), members -> current.call(members, cluster.links));
         }
     }
 
@@ -135,7 +137,7 @@ final class Relocation {
 
     /* The index rules out a deposed leader, which may have the same voters from an earlier time. */
     private boolean isInForce(Set<Long> voters) {
-        return cluster.leader(group).map(Machine.Started::status)
+        return cluster.leader(group).map(SimMember::status)
                 .filter(status -> status.applied() > finishedIndex && !status.confState().isJoint()
                         && status.confState().learners().isEmpty()
                         && voters.equals(new TreeSet<>(status.confState().voters())))
@@ -163,15 +165,15 @@ final class Relocation {
     void repeatAddition() {
         List<Long> staying = group.voters.stream().filter(wanted::contains).toList();
         for (long id : bed.chance.shuffled(staying)) {
-            call("addLearner " + id, members -> members.addLearner(Testbed.member(id)));
+            call("addLearner " + id, members -> members.addLearner(cluster.links.member(id)));
         }
     }
 
     private void call(String name, Function<Membership, CompletableFuture<ChangeResult>> request) {
-        List<Machine.Started> members = cluster.members(group).stream()
+        List<SimMember> members = cluster.sim.members(group).stream()
                 .filter(member -> !cluster.isUnaware(member, group)).toList();
         if (!members.isEmpty()) {
-            Machine.Started caller = bed.chance.oneOf(members);
+            SimMember caller = bed.chance.oneOf(members);
             Call call = new Call(caller, request.apply(caller.node().membership()));
             calls.add(call);
             bed.check(call.result(), result -> bed

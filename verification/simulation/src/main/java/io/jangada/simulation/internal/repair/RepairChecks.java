@@ -4,6 +4,7 @@ package io.jangada.simulation.internal.repair;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RecoveryPlan;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Testbed;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The promises of a {@link RepairCluster} that take time to check. The simulator's own knowledge of the faults decides who is healthy. */
 record RepairChecks(RepairCluster cluster) {
@@ -80,7 +80,7 @@ record RepairChecks(RepairCluster cluster) {
         await("every call ends", group, plan::isDone);
         if (!plan.isCompletedExceptionally() && reachesLeader(host, group)) {
             throw new BrokenPromise("a healthy group gets no recovery plan",
-                    host.machine() + " has one for " + describe(group));
+                    host.machine() + " has one for " + cluster.sim.describe(group));
         }
     }
 
@@ -100,12 +100,12 @@ record RepairChecks(RepairCluster cluster) {
 
     /** Checks that {@code group} takes a write, and that each healthy voter gets it, votes, and knows the true members. */
     void checkRecovers(RepairGroup group) throws IOException {
-        long countMin = group.seenCount() + 1;
+        long countMin = group.history().seen().count() + 1;
         await("a healthy majority serves", group, () -> {
-            if (group.seenCount() < countMin) {
+            if (group.history().seen().count() < countMin) {
                 cluster.callLeaders(group);
             }
-            return group.seenCount() >= countMin;
+            return group.history().seen().count() >= countMin;
         });
         List<RepairHost> healthy = group.voters.stream().map(cluster::host)
                 .filter(RepairHost::isHealthy).toList();
@@ -116,11 +116,11 @@ record RepairChecks(RepairCluster cluster) {
                 .equals(new TreeSet<>(AppliedMembership.ids(member.status().confState()))));
         awaitAll("no voter counts as removed", group, healthy,
                 member -> !member.problems().contains(GroupProblem.REMOVED));
-        healthy.forEach(host -> cluster.read(host.member(group).orElseThrow(), group));
+        healthy.forEach(host -> host.member(group).orElseThrow().read());
     }
 
     private void awaitAll(String promise, RepairGroup group, List<RepairHost> among,
-            Predicate<Machine.Started> condition) throws IOException {
+            Predicate<SimMember> condition) throws IOException {
         await(promise, group, () -> among.stream()
                 .allMatch(host -> host.member(group).filter(condition).isPresent()));
     }
@@ -129,15 +129,7 @@ record RepairChecks(RepairCluster cluster) {
             throws IOException {
         if (!cluster.passUntil(reached, Testbed.WAIT_MAX)) {
             throw new BrokenPromise(promise,
-                    "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + describe(group));
+                    "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + cluster.sim.describe(group));
         }
-    }
-
-    private String describe(RepairGroup group) {
-        return cluster.hosts(group).stream()
-                .map(host -> host.machine().started(group).map(Object::toString)
-                        .orElse(host.machine() + ": down")
-                        + (cluster.links.isPartitioned(host.id) ? " partitioned" : ""))
-                .collect(Collectors.joining("; ", group + " of " + group.voters + "; ", ""));
     }
 }

@@ -3,23 +3,23 @@ package io.jangada.simulation.internal.repair;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.ProposalResult;
-import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.simulation.internal.hosts.Links;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The hosts and groups of a {@link RepairRun} or a {@link SparseRun}, and the clients that call them. */
@@ -30,6 +30,7 @@ final class RepairCluster {
     static final Duration REPORTED = Duration.ofMillis(1_500);
 
     final Testbed bed;
+    final SimCluster sim;
     final Links links;
     final List<RepairHost> hosts;
     private final Map<RepairGroup, Relocation> groups = new LinkedHashMap<>();
@@ -39,9 +40,9 @@ final class RepairCluster {
     RepairCluster(Testbed bed, int hostCount, RepairGroup.States states) {
         this.states = states;
         this.bed = bed;
-        List<Long> ids = LongStream.rangeClosed(1, hostCount).boxed().toList();
-        links = new Links(bed, ids);
-        hosts = ids.stream().map(id -> new RepairHost(id, bed, links)).toList();
+        sim = new SimCluster(bed, hostCount);
+        links = sim.links;
+        hosts = sim.ids.stream().map(id -> new RepairHost(id, sim)).toList();
         writesSteadily = bed.chance.once(5);
         bed.tell(hostCount + " hosts, with " + (writesSteadily ? "steady" : "few") + " writes");
     }
@@ -65,8 +66,8 @@ final class RepairCluster {
 
     /** Creates a group. A founder that is down or stalled begins it later. */
     void found(Collection<Long> founders) throws IOException {
-        RepairGroup group = new RepairGroup(groups.size() + 1L, founders, bed.chance, states);
-        bed.tell(group + " begins with " + group.settings());
+        RepairGroup group = new RepairGroup(sim, groups.size() + 1L, founders, states);
+        bed.tell(group + " begins");
         groups.put(group, new Relocation(this, group));
         for (long id : group.voters) {
             host(id).discardOldMachines();
@@ -84,24 +85,17 @@ final class RepairCluster {
                 .ifPresent(other -> links.cutLink(host.id, other.id));
     }
 
-    /** The running members of {@code group}. */
-    List<Machine.Started> members(RepairGroup group) {
-        return hosts.stream().flatMap(host -> host.member(group).stream()).toList();
-    }
-
-    Optional<Machine.Started> leader(RepairGroup group) {
-        return members(group).stream()
-                .filter(member -> member.status().isLeader() && !isUnaware(member, group))
-                .max(Comparator.comparingLong(member -> member.status().term()));
+    Optional<SimMember> leader(RepairGroup group) {
+        return sim.leaders(group).filter(member -> !isUnaware(member, group)).findFirst();
     }
 
     /* A sole founder begins its group again on an empty disk, and cannot notice that before a peer responds (recovery.md). */
-    boolean isUnaware(Machine.Started member, RepairGroup group) {
+    boolean isUnaware(SimMember member, RepairGroup group) {
         Machine machine = member.machine();
         RepairHost host = host(machine.id);
         return (host.isDamaged() || host.machine() != machine)
                 && member.status().confState().voters().equals(List.of(machine.id))
-                && !machine.leftBehindCounts.containsKey(group.number);
+                && !host.wasLeftBehind(machine, group);
     }
 
     /** Reads and writes at each member that believes that it leads, even on a replaced machine. */
@@ -110,28 +104,11 @@ final class RepairCluster {
                 .flatMap(host -> Stream.concat(Stream.of(host.machine()), host.replaced().stream()))
                 .flatMap(machine -> machine.started(group).stream())
                 .filter(member -> member.status().isLeader()).forEach(member -> {
-                    read(member, group);
-                    write(member, group);
-                });
-    }
-
-    private void write(Machine.Started member, RepairGroup group) {
-        long countMin = group.seenCount() + 1;
-        boolean counts = !isUnaware(member, group);
-        bed.check(member.node().propose(group.nextCommand()), result -> {
-            if (counts && result instanceof ProposalResult.Applied<Tally.Sum> applied) {
-                group.returned("a write on " + member.machine(), countMin, applied.result());
-            }
-        });
-    }
-
-    void read(Machine.Started member, RepairGroup group) {
-        long countMin = group.seenCount();
-        boolean counts = !isUnaware(member, group);
-        bed.check(member.node().<Tally.Sum>read(Consistency.LINEARIZABLE, member.sum()),
-                result -> {
-                    if (counts && result instanceof QueryResult.Answered<Tally.Sum> answered) {
-                        group.returned("a read on " + member.machine(), countMin, answered.value());
+                    if (isUnaware(member, group)) {
+                        CompletableFuture<?> _ = member.node().propose(group.nextCommand());
+                    } else {
+                        member.read();
+                        member.write();
                     }
                 });
     }
@@ -161,7 +138,7 @@ final class RepairCluster {
             group.joining.removeIf(id -> shows(id, group, RepairCluster::isVoter));
             relocation(group).advance();
             if (writesSteadily && isCatchingUp(group)) { // At other times they would only cost CPU time.
-                leader(group).ifPresent(member -> write(member, group));
+                leader(group).ifPresent(SimMember::write);
             }
         }
     }
@@ -173,7 +150,7 @@ final class RepairCluster {
     }
 
     private boolean shows(long id, RepairGroup group, Predicate<RaftStatus> condition) {
-        return host(id).member(group).map(Machine.Started::status).filter(condition).isPresent();
+        return host(id).member(group).map(SimMember::status).filter(condition).isPresent();
     }
 
     static boolean isVoter(RaftStatus status) {

@@ -7,10 +7,15 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
+import io.jangada.simulation.internal.hosts.Links;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimCluster;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Testbed;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,35 +30,38 @@ import org.jspecify.annotations.Nullable;
 final class RepairHost {
     private static final int RESTARTS_MAX = 4;
 
+    private record OnMachine(Machine machine, long group) {}
+
     final long id;
     /** The hosts that certainly remember this one, and so would notice an empty disk. */
     final Set<Long> witnesses = new TreeSet<>();
     /** The numbers of the groups that may stop here with a {@link LeftBehindException}, although the host is not damaged. */
     final Set<Long> possibleStrays = new TreeSet<>();
     private final Testbed bed;
+    private final SimCluster cluster;
     private final Links links;
+    /** By machine and group, how often the group has stopped with a {@link LeftBehindException}. */
+    private final Map<OnMachine, Integer> leftBehindCounts = new HashMap<>();
     private final Map<RepairGroup, GroupConfig> configs = new LinkedHashMap<>();
     /** How often the supervisor restarts the program, before the operator follows the advice in a group's failure. */
     private final int restartsMax;
-    private int machineCount;
-    private Machine machine;
     private @Nullable Machine replaced;
     private @Nullable Machine copy;
     private boolean declaresNew;
     private boolean isDamaged;
 
-    RepairHost(long id, Testbed bed, Links links) {
+    RepairHost(long id, SimCluster cluster) {
         this.id = id;
-        this.bed = bed;
-        this.links = links;
+        this.cluster = cluster;
+        bed = cluster.bed;
+        links = cluster.links;
         restartsMax = bed.chance.between(0, RESTARTS_MAX);
         declaresNew = bed.chance.once(2);
-        machine = emptyMachine();
     }
 
     /** The machine that has this host's address. */
     Machine machine() {
-        return machine;
+        return cluster.machine(id);
     }
 
     /** The machine that had the address before. It may still run. */
@@ -66,29 +74,22 @@ final class RepairHost {
     }
 
     Machine emptyMachine() {
-        return new Machine(id, ++machineCount, bed, links);
+        return cluster.newMachine(id);
     }
 
     void takeCopy() {
         copy = emptyMachine();
-        copy.copyFrom(machine);
+        copy.copyFrom(machine());
     }
 
     /** Gives the address to {@code next}, and does not start it. */
     void switchTo(Machine next) {
-        bed.tell(next + " takes the place of " + machine);
         replaced().filter(old -> old != next).ifPresent(Machine::crash);
-        if (machine.isUp()) {
-            machine.unplug();
-        }
-        if (next.isUp()) {
-            next.plugIn();
-        }
         if (next == copy) {
             copy = null;
         }
-        replaced = machine;
-        machine = next;
+        replaced = machine();
+        cluster.switchTo(next);
     }
 
     void discardOldMachines() {
@@ -117,7 +118,7 @@ final class RepairHost {
     }
 
     boolean isHealthy() {
-        return machine.works() && !links.isPartitioned(id);
+        return machine().works() && !links.isPartitioned(id);
     }
 
     List<RepairGroup> groups() {
@@ -125,8 +126,12 @@ final class RepairHost {
     }
 
     /** The member of {@code group}, if it runs. */
-    Optional<Machine.Started> member(RepairGroup group) {
-        return machine.started(group).filter(started -> !started.status().stopped());
+    Optional<SimMember> member(RepairGroup group) {
+        return machine().member(group);
+    }
+
+    boolean wasLeftBehind(Machine on, RepairGroup group) {
+        return leftBehindCounts.containsKey(new OnMachine(on, group.number));
     }
 
     /** The members in the configuration of {@code group}. */
@@ -148,7 +153,7 @@ final class RepairHost {
     }
 
     void leave(RepairGroup group) throws IOException {
-        machine.destroy(group);
+        machine().destroy(group);
         configs.remove(group);
     }
 
@@ -160,17 +165,17 @@ final class RepairHost {
 
     /** Starts or resumes the program, with all its groups. */
     void run() throws IOException {
-        if (!machine.isUp()) {
-            machine.open();
+        if (!machine().isUp()) {
+            machine().open();
         }
-        machine.resume();
+        machine().resume();
         for (RepairGroup group : groups()) {
-            if (machine.started(group).isEmpty()) {
+            if (machine().started(group).isEmpty()) {
                 if (declaresNew && group.founding.contains(id)) {
-                    bed.tell(machine + " declares " + group + " new");
-                    machine.host().declareNew(group.number);
+                    bed.tell(machine() + " declares " + group + " new");
+                    machine().host().declareNew(group.number);
                 }
-                machine.start(group, requireNonNull(configs.get(group)));
+                machine().start(group, requireNonNull(configs.get(group)));
             }
         }
     }
@@ -178,16 +183,16 @@ final class RepairHost {
     /** Responds to the failures of groups. */
     void supervise() throws IOException {
         for (RepairGroup group : groups()) {
-            Optional<Throwable> failure = machine.started(group).map(Machine.Started::failure)
+            Optional<Throwable> failure = machine().started(group).map(SimMember::failure)
                     .filter(CompletableFuture::isDone).map(CompletableFuture::join);
-            if (failure.isPresent() && machine.works()) {
+            if (failure.isPresent() && machine().works()) {
                 respond(group, failure.get());
             }
         }
     }
 
     private void respond(RepairGroup group, Throwable cause) throws IOException {
-        String what = group + " has failed on " + machine + ": " + cause;
+        String what = group + " has failed on " + machine() + ": " + cause;
         bed.tell(what);
         if (cause instanceof LeftBehindException) {
             if (!isDamaged && !possibleStrays.contains(group.number)) {
@@ -197,14 +202,14 @@ final class RepairHost {
             // A member stops with an IOException if its peers hear another process with its ID.
             throw new IllegalStateException(what, cause);
         }
-        if (cause instanceof LeftBehindException
-                && machine.leftBehindCounts.merge(group.number, 1, Integer::sum) > restartsMax) {
-            machine.destroy(group);
+        if (cause instanceof LeftBehindException && leftBehindCounts
+                .merge(new OnMachine(machine(), group.number), 1, Integer::sum) > restartsMax) {
+            machine().destroy(group);
             // A host that is still joining is no voter yet.
             configure(group, GroupStart.JOIN,
                     Stream.concat(group.voters.stream(), Stream.of(id)).distinct().toList());
         } else {
-            machine.crash();
+            machine().crash();
         }
         run();
     }

@@ -2,9 +2,16 @@
 package io.jangada.simulation.internal.repair;
 
 import io.jangada.raftnode.GroupProblem;
+import io.jangada.simulation.internal.hosts.Journal;
+import io.jangada.simulation.internal.hosts.Machine;
+import io.jangada.simulation.internal.hosts.SimGroup;
+import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.seed.Chance;
+import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -126,12 +133,13 @@ final class RepairLosses {
             host.groups()
                     .forEach(group -> cluster.hosts(group).forEach(one -> one.machine().crash()));
         }
-        Map<Machine, Map<Long, Tally.Saved>> unmounted = new LinkedHashMap<>();
+        Map<Machine, Map<Long, Journal.Saved>> unmounted = new LinkedHashMap<>();
         for (RepairHost one : late) {
             cluster.bed.tell(one.machine() + " lacks its states");
-            unmounted.put(one.machine(), new TreeMap<>(one.machine().states));
-            one.machine().states.clear();
-            if (late.size() == 1 && one.groups().getFirst().isDirectory) {
+            unmounted.put(one.machine(), new TreeMap<>(one.machine().databases));
+            one.machine().databases.clear();
+            one.machine().lostData();
+            if (late.size() == 1 && one.groups().getFirst().settings.storage() == SimGroup.Storage.DIRECTORY) {
                 runWithoutSaves(one);
             }
             one.run();
@@ -140,7 +148,7 @@ final class RepairLosses {
         unmounted.forEach((machine, states) -> {
             machine.crash();
             cluster.bed.tell(machine + " has its states again");
-            states.forEach((group, saved) -> machine.states.merge(group, saved,
+            states.forEach((group, saved) -> machine.databases.merge(group, saved,
                     (interim, own) -> late.size() > 1 ? own.newer(interim) : own));
         });
         for (RepairHost one : late) {
@@ -150,16 +158,26 @@ final class RepairLosses {
 
     private void runWithoutSaves(RepairHost host) throws IOException {
         Machine machine = host.machine();
-        Map<Long, Tally.Sum> before = new TreeMap<>(machine.workingCopies);
-        machine.loseSaves();
+        Map<Long, Journal.Sum> before = new TreeMap<>(machine.workingCopies);
+        loseSaves(machine.disk());
         host.run();
         for (RepairGroup group : host.groups()) {
-            Machine.Started member = host.member(group).orElseThrow();
+            SimMember member = host.member(group).orElseThrow();
             if (member.problems().contains(GroupProblem.LOST_DATA) && member.status().applied() <= 1
                     && !Objects.equals(before.get(group.number),
                             machine.workingCopies.get(group.number))) {
                 throw new BrokenPromise("a member without its save keeps its files",
                         machine + " has dropped those of " + group);
+            }
+        }
+    }
+
+    /** Removes the manifests of all saves. */
+    private static void loseSaves(MemoryDisk disk) throws IOException {
+        Path snapshots = MemberFiles.DIRECTORY.resolve("snap");
+        for (String sets : disk.listDirectories(snapshots)) {
+            for (String name : disk.list(snapshots.resolve(sets))) {
+                disk.vanish(snapshots.resolve(sets).resolve(name));
             }
         }
     }

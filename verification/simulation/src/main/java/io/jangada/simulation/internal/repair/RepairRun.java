@@ -4,6 +4,7 @@ package io.jangada.simulation.internal.repair;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
+import io.jangada.simulation.internal.hosts.Machine;
 import io.jangada.simulation.internal.kit.Step;
 import io.jangada.simulation.internal.kit.Testbed;
 import io.jangada.simulation.internal.kit.Trace;
@@ -87,7 +88,7 @@ public final class RepairRun {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        return Duration.ofNanos(bed.time.clock().nanos());
+        return Duration.ofNanos(bed.nanos());
     }
 
     private List<Step> drawChanges() {
@@ -237,11 +238,7 @@ public final class RepairRun {
     }
 
     private void fail(RepairHost host) {
-        if (chance.once(2)) {
-            host.machine().crash();
-        } else {
-            cluster.links.partition(host.id);
-        }
+        cluster.sim.fail(host.id);
     }
 
     private void restart() throws IOException {

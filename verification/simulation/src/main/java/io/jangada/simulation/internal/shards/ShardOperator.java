@@ -140,20 +140,12 @@ public final class ShardOperator {
             }
         }
         for (Shard shard : world.shards().all()) {
-            shard.running().stream().filter(shard::needsPromotion)
-                    .forEach(member -> promote(shard, member.id()));
             if (shard.placement().isRetired() && shard.running().isEmpty()) {
                 world.marks().see(RarePoints.Point.SHARD_NUMBER_USED_AGAIN);
                 world.shards().beginNextGeneration(shard);
             }
         }
         world.later(LOOK, this::reconcile);
-    }
-
-    private static void promote(Shard shard, long member) {
-        shard.leader().ifPresent(leader -> leader.process().application().execute(() -> {
-            CompletableFuture<?> _ = leader.node().membership().promote(member);
-        }));
     }
 
     private void reconcile(ServerProcess process) {

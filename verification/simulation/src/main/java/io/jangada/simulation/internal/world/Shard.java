@@ -17,7 +17,6 @@ import io.jangada.simulation.internal.check.CounterHistory;
 import io.jangada.simulation.internal.check.Invariants;
 import io.jangada.simulation.internal.check.Laggards;
 import io.jangada.simulation.internal.check.MemberView;
-import io.jangada.simulation.internal.check.MemoryLimits;
 import io.jangada.simulation.internal.check.MessageChecks;
 import io.jangada.simulation.internal.check.SteadyLeader;
 import io.jangada.simulation.internal.check.WatchedMachine;
@@ -61,7 +60,6 @@ public final class Shard implements MemberView {
     private final Map<Long, Running> running = new TreeMap<>();
     /** For each member that lost data, the index that it must apply to recover. */
     private final Map<Long, Long> recovering = new TreeMap<>();
-    private final Set<Long> lostTwice = new HashSet<>();
     /** The {@link LateFounders} on which the group has stopped by itself. Their processes go on. */
     private final Set<Long> turnedAway = new HashSet<>();
 
@@ -73,7 +71,7 @@ public final class Shard implements MemberView {
         Clock clock = world.loops().clock();
         steadyLeader = new SteadyLeader(scenario, clock);
         invariants = new Invariants(world.trace(), new MessageChecks(scenario, clock, this),
-                new MemoryLimits(scenario), steadyLeader, new Laggards(scenario, clock, this));
+                List.of(new Laggards(scenario, clock, this), steadyLeader));
         invariants.reportTo(world.invariants(), toString());
         invariants.tellFirsts((command, _) -> history.applied(command.data()));
     }
@@ -155,9 +153,7 @@ public final class Shard implements MemberView {
 
     /** Records that the disk of {@code host} lost data. */
     void lost(long host, boolean byDamage) {
-        if (recovering.put(host, Math.max(1, invariants.appliedMax())) != null) {
-            lostTwice.add(host);
-        }
+        recovering.put(host, Math.max(1, invariants.appliedMax()));
         invariants.forgot(host, byDamage);
     }
 
@@ -172,20 +168,12 @@ public final class Shard implements MemberView {
             Long lostAt = recovering.get(member.id());
             if (lostAt != null && Witnesses.hasRecovered(member.node(), lostAt)) {
                 recovering.remove(member.id());
-                lostTwice.remove(member.id());
             }
         }
     }
 
     boolean isRecovering(long host) {
         return recovering.containsKey(host);
-    }
-
-    /** Whether {@code member} lost its disk again while it recovered as a learner. It may then stay a learner (docs/upgrading.md). */
-    public boolean needsPromotion(Running member) {
-        RaftStatus status = member.node().status();
-        return lostTwice.contains(member.id()) && status.votes()
-                && status.confState().learners().contains(member.id());
     }
 
     public boolean mayLoseADisk() {

@@ -94,7 +94,7 @@ public final class World implements MemberView {
         trace.tell("logs have " + logLimits);
         laggards = new Laggards(scenario, loops.clock(), this);
         invariants = new Invariants(trace, new MessageChecks(scenario, loops.clock(), this),
-                memory, new SteadyLeader(scenario, loops.clock()), laggards);
+                List.of(memory, laggards, new SteadyLeader(scenario, loops.clock())));
         flags = new InterruptFlags(scenario, invariants, trace.marks());
         diskCalls = new DiskCalls(this);
         failovers = new Failovers(this);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repair runs whose groups have a {@link TallyDirectory}. */
+/** Repair runs whose groups have a {@code DirectoryState}. */
 @Tag("thorough")
 class DirectoryRunTest {
     @ParameterizedTest

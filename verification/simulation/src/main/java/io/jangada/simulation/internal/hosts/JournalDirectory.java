@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.simulation.internal.repair;
+package io.jangada.simulation.internal.hosts;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.DirectoryState;
@@ -7,29 +7,31 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
- * A {@link Tally} as a {@link DirectoryState}. Its working copy outlives a crash, so it is often ahead of the last save. A save has two
+ * A {@link Journal} as a {@link DirectoryState}. Its working copy outlives a crash, so it is often ahead of the last save. A save has two
  * names for one file.
  */
-final class TallyDirectory implements DirectoryState<Tally.Sum> {
-    private static final Tally.Sum EMPTY = Tally.Saved.EMPTY.sum();
-
+final class JournalDirectory implements DirectoryState<Journal.Sum> {
     private final long group;
-    private final Map<Long, Tally.Sum> workingCopies;
+    private final Map<Long, Journal.Sum> workingCopies;
+    private final BiFunction<Journal.Sum, Bytes, Journal.Sum> step;
 
-    TallyDirectory(long group, Map<Long, Tally.Sum> workingCopies) {
+    JournalDirectory(long group, Map<Long, Journal.Sum> workingCopies,
+            BiFunction<Journal.Sum, Bytes, Journal.Sum> step) {
+        this.step = step;
         this.group = group;
         this.workingCopies = workingCopies;
     }
 
-    Tally.Sum sum() {
-        return workingCopies.getOrDefault(group, EMPTY);
+    Journal.Sum sum() {
+        return workingCopies.getOrDefault(group, Journal.Sum.EMPTY);
     }
 
     @Override
-    public Tally.Sum apply(Bytes command) {
-        workingCopies.put(group, sum().plus(command));
+    public Journal.Sum apply(Bytes command) {
+        workingCopies.put(group, step.apply(sum(), command));
         return sum();
     }
 
@@ -47,7 +49,7 @@ final class TallyDirectory implements DirectoryState<Tally.Sum> {
         if (Files.exists(directory.resolve("file"))) {
             String[] fields = Files.readString(directory.resolve("link")).split(" ", -1);
             workingCopies.put(group,
-                    new Tally.Sum(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+                    new Journal.Sum(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
         }
     }
 }

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.simulation.internal.kit;
+package io.jangada.simulation.internal.hosts;
 
 import static java.util.Objects.requireNonNull;
 
@@ -20,32 +20,28 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A member's network in a {@link LoopbackHub} that reaches a peer only at the right address. The hub itself ignores addresses. */
 public final class AddressedNetwork implements Network {
     private final long member;
+    private final Links links;
     private final Executor executor;
-    private final boolean locates;
-    private final LongFunction<HostPort> realAddress;
     private final Map<Long, List<HostPort>> addresses = new TreeMap<>();
     private LoopbackHub hub;
     private Network network;
     private @Nullable NetworkListener listener;
 
-    public AddressedNetwork(LoopbackHub hub, long member, Executor executor,
-            boolean locates, LongFunction<HostPort> realAddress) {
-        this.locates = locates;
-        this.hub = hub;
+    AddressedNetwork(Links links, long member, Executor executor) {
+        this.links = links;
         this.member = member;
         this.executor = executor;
-        this.realAddress = realAddress;
+        hub = links.hub;
         network = hub.join(member, executor);
     }
 
     /** Moves the started member to {@code next}, and returns the hub that it has left. */
-    public LoopbackHub moveTo(LoopbackHub next) {
+    LoopbackHub moveTo(LoopbackHub next) {
         LoopbackHub left = hub;
         network.close();
         hub = next;
@@ -64,7 +60,7 @@ public final class AddressedNetwork implements Network {
     }
 
     private boolean finds(long peer) {
-        return addressesOf(peer).contains(realAddress.apply(peer));
+        return addressesOf(peer).contains(links.address(peer));
     }
 
     @Override
@@ -76,6 +72,7 @@ public final class AddressedNetwork implements Network {
     @Override
     public void send(long group, Message message) {
         if (finds(message.to())) {
+            links.sends(group);
             network.send(group, message);
         }
     }
@@ -91,6 +88,7 @@ public final class AddressedNetwork implements Network {
     public void sendSnapshot(long group, Message.InstallSnapshot message, SnapshotSource source,
             Consumer<Boolean> delivered) {
         if (finds(message.to())) {
+            links.sends(group);
             network.sendSnapshot(group, message, source, delivered);
         } else {
             source.close();
@@ -127,11 +125,11 @@ public final class AddressedNetwork implements Network {
 
     @Override
     public CompletableFuture<Optional<HostPort>> locate(PeerAddress peer) {
-        if (!locates) {
+        if (!links.locates()) {
             return Network.super.locate(peer);
         }
         return CompletableFuture.supplyAsync(
-                () -> Optional.of(realAddress.apply(peer.id())).filter(peer.addresses()::contains)
+                () -> Optional.of(links.address(peer.id())).filter(peer.addresses()::contains)
                         .filter(_ -> peer.id() == member || network.isConnected(peer.id())),
                 executor);
     }
