@@ -54,6 +54,11 @@ final class JangadaCounter implements Counter {
             Path file = directory.resolve("sum"); // A new group loads an empty directory.
             sum = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
         }
+
+        @Override
+        public boolean hasData() {
+            return false; // The sum is only in memory.
+        }
     }
 
     JangadaCounter(int position, List<Integer> ports, Path directory) throws IOException {

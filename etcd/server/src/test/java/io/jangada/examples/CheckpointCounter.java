@@ -54,6 +54,11 @@ class CheckpointCounter implements DirectoryState<Long>, AutoCloseable {
     }
 
     @Override
+    public boolean hasData() {
+        return Files.exists(live.resolve("CURRENT"));
+    }
+
+    @Override
     public boolean neverChanges(Path file) {
         return file.toString().endsWith(".sst");
     }

@@ -75,6 +75,11 @@ class PortingTest {
                 ids.addAll(Files.readAllLines(directory.resolve("ids")));
             }
         }
+
+        @Override
+        public boolean hasData() {
+            return false;
+        }
     }
 
     PortingTest(@TempDir Path home) throws IOException {

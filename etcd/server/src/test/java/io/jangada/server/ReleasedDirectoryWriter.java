@@ -76,5 +76,10 @@ final class ReleasedDirectoryWriter {
                     ? Bytes.wrap(Files.readAllBytes(directory.resolve("nested/text")))
                     : Bytes.EMPTY);
         }
+
+        @SuppressWarnings("MissingOverride") // Releases up to 0.7.0 lack this method.
+        public boolean hasData() {
+            return false;
+        }
     }
 }

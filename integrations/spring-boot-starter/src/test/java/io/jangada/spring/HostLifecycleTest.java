@@ -165,6 +165,11 @@ class HostLifecycleTest {
         public void load(Path from) {}
 
         @Override
+        public boolean hasData() {
+            return false;
+        }
+
+        @Override
         public void close() {
             closed.countDown();
         }

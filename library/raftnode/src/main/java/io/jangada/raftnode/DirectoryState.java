@@ -98,6 +98,21 @@ public interface DirectoryState<R> {
     void load(Path directory) throws Exception;
 
     /**
+     * Whether the state has data that outlasts the process, and that {@link #load} would destroy. Return false if the state is only in
+     * memory. <b>A new group needs this method:</b> a host without a log cannot tell a first start from the loss of its directory.
+     *
+     * <p>The host asks at the start of a group that has no log or no entries yet, before any {@code load}. If the result is true, it leaves
+     * your data alone: the member waits for a leader, and an only voter refuses to start. It does the same by default, unless you have just
+     * {@linkplain RaftHost#declareNew declared the group new}. An empty database may count as data, if only {@code load} creates it.
+     *
+     * @throws UnsupportedOperationException if the state cannot tell, and by default
+     */
+    default boolean hasData() throws Exception {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement hasData");
+    }
+
+    /**
      * Whether the state never writes to {@code file} during or after a load; by default it may. {@link #load} then gets a hard link instead
      * of a copy, and may still move, link or delete it. Any thread may call this at any time, so the result must depend only on the path.
      *

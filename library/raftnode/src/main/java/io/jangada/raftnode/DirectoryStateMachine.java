@@ -33,7 +33,7 @@ public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
     private final WorkingState<R> working;
     private AppliedState at = AppliedState.NONE;
 
-    /** A state machine for {@code state}, for one group on one host. The host replaces whatever data the state has. */
+    /** A state machine for {@code state}, for one group on one host. A new group needs {@link DirectoryState#hasData}. */
     public DirectoryStateMachine(DirectoryState<R> state) {
         this.state = requireNonNull(state, "state");
         working = new WorkingState<>(state);

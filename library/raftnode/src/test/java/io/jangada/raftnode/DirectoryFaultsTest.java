@@ -268,7 +268,8 @@ class DirectoryFaultsTest {
             throws IOException {
         boolean hasCrashed = true;
         for (int step = keepsUnforced ? STRIDE : 1; hasCrashed; step += STRIDE) {
-            try (var group = new DirectoryGroup(home, 3, MemoryDisk::new)) {
+            Path empty = Files.createDirectory(home.resolve("step" + step));
+            try (var group = new DirectoryGroup(empty, 3, MemoryDisk::new)) {
                 Peer peer = group.leaveBehind("a");
                 peer.memory().crashAt(peer.memory().operations() + step);
                 group.hub.heal();

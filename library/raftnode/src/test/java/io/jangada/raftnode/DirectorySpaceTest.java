@@ -45,6 +45,7 @@ class DirectorySpaceTest {
                 group.result(target.node().export(home.resolve("export")));
                 target.stop();
                 target.clusterId = 8;
+                Files.delete(target.state.file);
                 target.open().host().startFrom(home.resolve("export"), target.config(1).build(),
                         target.machine());
             } else {

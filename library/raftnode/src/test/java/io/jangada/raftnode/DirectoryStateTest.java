@@ -126,6 +126,7 @@ class DirectoryStateTest {
             assertThat(only.saves()).hasSize(1);
             only.stop();
             only.clusterId = 8;
+            Files.delete(only.state.file);
 
             only.open().host().startFrom(home.resolve("export"),
                     only.config(1).skippedEntries(skipped).build(), only.machine());
@@ -201,6 +202,7 @@ class DirectoryStateTest {
             only.host().destroy(1);
             assertThat(only.directory().resolve("snap").toFile().list()).singleElement().asString()
                     .endsWith(".marker");
+            Files.delete(only.state.file);
             only.start();
             group.write("b");
             group.assertAllHave("b");
@@ -219,6 +221,7 @@ class DirectoryStateTest {
 
             only.host().destroy(1);
 
+            Files.delete(only.state.file);
             only.crashAndStart(Tear.LOSE_ALL);
             group.write("b");
             group.assertAllHave("b");

@@ -107,6 +107,7 @@ class ExportOverSavesTest {
         assertThatThrownBy(() -> startFrom(export, only)).hasMessageContaining("destroy the group");
 
         only.host().destroy(1);
+        Files.delete(only.state.file);
         startFrom(export, only);
 
         assertThat(only.state.lines()).containsExactly(Past.NOTHING.name());

@@ -34,6 +34,8 @@ final class LineFile implements DirectoryState<Integer> {
     final List<EntryId> entries = new ArrayList<>();
     int saveCount;
     boolean isComparable;
+    /** If false, {@link #hasData} acts as the default does. */
+    boolean tellsOfData = true;
 
     LineFile(Path file) {
         this.file = file;
@@ -98,6 +100,11 @@ final class LineFile implements DirectoryState<Integer> {
             assertThat(directory).isEmptyDirectory();
             Files.createFile(file);
         }
+    }
+
+    @Override
+    public boolean hasData() throws Exception {
+        return tellsOfData ? !lines().isEmpty() : DirectoryState.super.hasData();
     }
 
     @Override

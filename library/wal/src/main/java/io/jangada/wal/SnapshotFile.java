@@ -42,6 +42,10 @@ public final class SnapshotFile {
         return header.id();
     }
 
+    WalIdentity writer() {
+        return header.writer();
+    }
+
     /** The membership at that entry. */
     public ConfState confState() {
         return header.confState();

@@ -21,10 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * A directory of snapshot files with the names {@code <group>-<term>-<index>.snap} in hexadecimal.
- * A file gets its name only when it is complete and durable. {@link #newest} renames a damaged file
+ * A file gets its name only when it is complete and durable. {@link #newest(long)} renames a damaged file
  * to {@code .broken}, and reports it. The log locks the directory.
  *
  * <p>Thread-safe: its state is the directory, which it lists only when it opens. Each writer and receiver belongs to one thread.
@@ -142,7 +143,15 @@ public final class SnapshotStore implements AutoCloseable {
      * @throws WalVersionException if a file has a format that this program cannot read
      */
     public Optional<SnapshotFile> newest(long group) throws IOException {
+        return newest(group, _ -> true);
+    }
+
+    /** As {@link #newest(long)}, but reads only the files whose position {@code counts}. */
+    public Optional<SnapshotFile> newest(long group, Predicate<EntryId> counts) throws IOException {
         for (String name : names.newestFirst(group)) {
+            if (!counts.test(SnapshotNames.id(name))) {
+                continue;
+            }
             Path path = directory.resolve(name);
             try {
                 return Optional.of(verified(path));
@@ -166,6 +175,11 @@ public final class SnapshotStore implements AutoCloseable {
             checkName(header, path);
             return new SnapshotFile(disk, path, header, file.bytes(), whole.contentId());
         }
+    }
+
+    /** Whether this member has written {@code file}, and not received it. */
+    public boolean isOwn(SnapshotFile file) {
+        return file.writer().equals(identity);
     }
 
     /** The damaged files, which were renamed for later analysis. */

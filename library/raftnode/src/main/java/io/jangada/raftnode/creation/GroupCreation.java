@@ -73,6 +73,7 @@ public record GroupCreation(GroupData data, Peers peers, LogBursts bursts) {
                             + " different group number, or export the old group and destroy it first");
         }
         if (!stored.hardState().isEmpty()) {
+            data.remains().setAside(stored.group());
             data.destroy(stored.group());
         }
     }

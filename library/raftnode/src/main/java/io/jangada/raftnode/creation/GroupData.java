@@ -84,7 +84,7 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
                 ? SnapshotMark.NONE
                 : new SnapshotMark(first, ConfState
                         .ofVoters(config.members().stream().map(Member::id).sorted().toList()));
-        snapshots.deleteAll(group); // Left by an interrupted attempt.
+        remains().setAside(group);
         if (state != null) {
             writeSnapshot(group, mark, state);
         }
@@ -111,7 +111,7 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
     /** Lets a member that gave up its data join again. It has lost what it acknowledged, and must have recorded that before. */
     void revive(long group) throws IOException {
         if (!remains().isDropped(stored(group))) {
-            snapshots.deleteAll(group); // Left by an interrupted creation.
+            remains().setAside(group);
         }
         HardState last = promised(stored(group));
         replaceLog(group, Tombstone.NONE,
@@ -152,9 +152,10 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
                 : last;
     }
 
-    /** Completes a destruction that a crash or a failure has interrupted. */
+    /** Completes a destruction that a crash or a failure has interrupted. The log may be an older copy, so the snapshots are kept. */
     public void maybeFinishDestroying(long group) throws IOException {
         if (Tombstone.of(stored(group)) == Tombstone.DESTROYING) {
+            remains().setAside(group);
             destroy(group);
         }
     }

@@ -134,7 +134,7 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
         long group = config.group();
         StoredGroup stored = data.stored(group);
         boolean isCorrupt = !wasGivenUp && stored.hardState().isEmpty()
-                && data.remains().areOnlyCorrupt(group);
+                && data.remains().areOnlyCorrupt(stored);
         boolean hasRun = wasGivenUp || isCorrupt;
         boolean isGone = hasRun
                 || (stored.hardState().isEmpty() && (logIsLost || memberFile.has(group)));

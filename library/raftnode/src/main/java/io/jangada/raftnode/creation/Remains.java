@@ -4,9 +4,12 @@ package io.jangada.raftnode.creation;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +24,8 @@ import java.util.stream.Stream;
  * readable entries in {@code damaged/GROUP-INDEX.entries}.
  */
 public record Remains(SnapshotDirectory snapshots) {
+    private static final Logger LOGGER = System.getLogger(Remains.class.getName());
+
     public boolean isDropped(StoredGroup stored) throws IOException {
         return Tombstone.of(stored) == Tombstone.DISCARDED
                 && (snapshots.store().hasBefore(stored.group(), Long.MAX_VALUE)
@@ -44,7 +49,7 @@ public record Remains(SnapshotDirectory snapshots) {
 
     private boolean have(StoredGroup stored, int generation, Predicate<EntryId> counts)
             throws IOException {
-        Optional<EntryId> saved = snapshots.lastSave(stored.group()).filter(counts);
+        Optional<EntryId> saved = snapshots.lastSave(stored).filter(counts);
         Optional<EntryId> reached = snapshotIds(stored.group()).stream().filter(counts).findFirst()
                 .or(() -> saved);
         if (isDropped(stored)
@@ -65,14 +70,15 @@ public record Remains(SnapshotDirectory snapshots) {
      * Whether the group has data here, but only in corrupt snapshots. An intact initial state makes up for a corrupt one, but not for
      * corrupt commands.
      */
-    boolean areOnlyCorrupt(long group) throws IOException {
+    boolean areOnlyCorrupt(StoredGroup stored) throws IOException {
+        long group = stored.group();
         Optional<EntryId> intact = snapshots.store().newest(group).map(SnapshotFile::id);
         Optional<EntryId> corrupt = snapshots.store().newestBroken(group);
         Predicate<EntryId> counts = corrupt.filter(Remains::hasData).isPresent()
                 ? Remains::hasData
                 : id -> !Generations.isEmptyStart(id);
         return corrupt.filter(counts).isPresent() && intact.filter(counts).isEmpty()
-                && snapshots.lastSave(group).filter(counts).isEmpty();
+                && snapshots.lastSave(stored).filter(counts).isEmpty();
     }
 
     /* Whether a snapshot at this position holds commands that the group has committed. */
@@ -85,6 +91,15 @@ public record Remains(SnapshotDirectory snapshots) {
                 + ", but still has its snapshots or other files, which may be the last copy of its data: use a"
                 + " different group number,"
                 + " or back up the host's directory and then destroy the group");
+    }
+
+    /** Sets all snapshots of {@code group} aside, durably. An interrupted call may have left them, but so may a log that is lost. */
+    void setAside(long group) throws IOException {
+        SetAside.Folder folder = snapshots.setAside().newFolder(group, SetAside.Reason.LEFTOVER);
+        if (snapshots.moveAll(folder)) {
+            LOGGER.log(Level.WARNING, folder.announce("the snapshots of a group without a log"));
+        }
+        snapshots.deleteAll(group); // Only unfinished streams are left.
     }
 
     /** Deletes the snapshots and the saved entries of {@code group}, durably. */

@@ -14,6 +14,8 @@ import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
+import io.jangada.raftnode.snapshots.StartCheck;
+import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
@@ -96,10 +98,10 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
         UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
         StateMachine<?> guarded = new GuardedMachine<>(machine);
         // This calls isPersistent, which a state machine may expect first.
-        data.snapshots().maybeAttach(stored, guarded, random);
+        WorkingState<?> working = data.snapshots().maybeAttach(stored, guarded, random);
         GroupLoader.Loaded loaded = GroupLoader.stopped(config, guarded,
-                data.snapshots().store(),
-                (resets, mark, hardState) -> data.writeNow(stored.group(), resets, mark, hardState),
+                new StartCheck(config, stored, data.snapshots(), guarded, working, null, null)
+                        .plan(),
                 stored);
         TailEnd.read(loaded, stored,
                 page -> page.skipping(config, standIn).applyTo(guarded, config));

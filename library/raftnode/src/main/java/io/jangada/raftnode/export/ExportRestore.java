@@ -15,7 +15,11 @@ import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
+import io.jangada.raftnode.snapshots.RestoreMark;
+import io.jangada.raftnode.snapshots.WorkingState;
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,10 +48,11 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
      * the IDs of sessions for example. A client of such a session must find it expired, and not find another client's. The gap has a random
      * part, because the same export may begin one group after the other.
      *
+     * @param isDeclaredNew whether the application has just called {@code declareNew}
      * @return the position of the first snapshot
      */
-    public EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine)
-            throws IOException {
+    public EntryId beginFrom(Path export, GroupConfig config, StateMachine<?> machine,
+            boolean isDeclaredNew) throws IOException {
         StateMachine<?> guarded = GuardedMachine.of(machine,
                 SessionSearch.in(machine).orElse(null));
         UnaryOperator<Entry> standIn = SessionSearch.standIn(machine);
@@ -59,15 +64,16 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
                             + ": start the others with GroupStart.JOIN, and add them");
         }
         SnapshotMark first = new ExportFile(data.snapshots().disk(), export)
-                .read((head, state) -> firstSnapshot(head, state, config, guarded, standIn));
+                .read((head, state) -> firstSnapshot(head, state, config, guarded, standIn,
+                        isDeclaredNew));
         data.writeNow(config.group(), false, first,
                 new HardState(first.id().term(), 0, first.index()));
         return first.id();
     }
 
     private SnapshotMark firstSnapshot(ExportFile.Head head, InputStream exported,
-            GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry> standIn)
-            throws IOException {
+            GroupConfig config, StateMachine<?> machine, UnaryOperator<Entry> standIn,
+            boolean isDeclaredNew) throws IOException {
         if (head.clusterId() == clusterId) {
             throw new IllegalArgumentException("the export and this host both have cluster ID "
                     + Long.toHexString(head.clusterId())
@@ -79,11 +85,23 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         if (!hasOnlyLeftovers(config.group(), tail.base().last(), term)) {
             throw Remains.inTheWay(config.group());
         }
-        data.snapshots().restoreMark(config.group()).set();
-        data.snapshots().maybeAttach(data.stored(config.group()), machine, random);
+        WorkingState<?> working = data.snapshots().maybeAttach(data.stored(config.group()), machine,
+                random);
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
-        AppliedState _ = machine.recover();
+        AppliedState held = machine.recover();
+        RestoreMark attempt = data.snapshots().restoreMark(config.group());
+        if (working != null && !attempt.isSet()) {
+            refuseOwnData(config.group(), working.obstacleToFirstLoad(isDeclaredNew));
+        } else if (isPersistent && !isReplaceable(held.last(), tail, attempt)) {
+            refuseOwnData(config.group(), Optional.of("The state machine has applied entry "
+                    + held.last() + ". Restore onto empty storage, or move the state machine's files away"));
+        }
+        attempt.set();
+        setSnapshotsAside(config.group());
+        if (working != null) {
+            working.saves().openWithoutLast();
+        }
         var saved = new BufferedInputStream(exported);
         saved.mark(1);
         boolean isEmpty = saved.read() < 0;
@@ -96,7 +114,6 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         tail.applyTo(machine, config);
         SnapshotMark first = data.markAlone(term,
                 tail.last().index() + random.nextLong(GAP_MIN, GAP_MAX));
-        data.snapshots().store().deleteBefore(config.group(), Long.MAX_VALUE); // Left by an interrupted attempt.
         try (StateSnapshot state = machine.snapshot()) {
             data.writeSnapshot(config.group(), first, state);
         }
@@ -108,13 +125,41 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         return first;
     }
 
+    /* An interrupted attempt leaves a state that the export has too. An empty state has no commands. */
+    private static boolean isReplaceable(EntryId held, LogTail tail, RestoreMark attempt)
+            throws IOException {
+        return held.index() == 0 || Generations.isEmptyStart(held) || (attempt.isSet()
+                && (held.equals(tail.base().last())
+                        || tail.entries().stream().anyMatch(entry -> entry.id().equals(held))));
+    }
+
+    private static void refuseOwnData(long group, Optional<String> advice) {
+        if (advice.isPresent()) {
+            throw new IllegalArgumentException("restoring the export into group " + group
+                    + " would replace the data of its state machine. " + advice.get());
+        }
+    }
+
+    /* An interrupted attempt has left them, or an operator has put them back since. */
+    private void setSnapshotsAside(long group) throws IOException {
+        List<SnapshotStore.Listed> files = data.snapshots().store().list(group);
+        if (!files.isEmpty()) {
+            SetAside.Folder folder = data.snapshots().setAside().newFolder(group,
+                    SetAside.Reason.LEFTOVER);
+            for (SnapshotStore.Listed file : files) {
+                data.snapshots().move(file, folder);
+            }
+            LOGGER.log(Level.WARNING, folder.announce("the snapshots of an interrupted restore"));
+        }
+    }
+
     /*
      * Any file that no interrupted attempt has left may be the group's last copy. An attempt leaves a snapshot of the new term, and the
      * export's own state as a save. Files at other positions were put there afterwards, or belong to another export.
      */
     private boolean hasOnlyLeftovers(long group, EntryId exported, long term) throws IOException {
         List<EntryId> snapshots = data.remains().snapshotIds(group);
-        Optional<EntryId> save = data.snapshots().lastSave(group)
+        Optional<EntryId> save = data.snapshots().lastSave(data.stored(group))
                 .filter(id -> !Generations.isEmptyStart(id));
         if (!data.snapshots().restoreMark(group).isSet()) {
             return snapshots.isEmpty() && save.isEmpty();

@@ -70,6 +70,8 @@ public final class LifeCycle {
     private final GroupLocks locks = new GroupLocks();
     /** The groups for which the log may still buffer records: they have run, or a call has failed. */
     private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
+    /** The groups that the application has declared new, until they start. */
+    private final Set<Long> declaredNew = ConcurrentHashMap.newKeySet();
 
     /** See {@code HostedGroup}. */
     public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
@@ -194,8 +196,16 @@ public final class LifeCycle {
     public boolean declareNew(long group) throws IOException {
         return locked(group, () -> {
             settle(group);
-            return creation.declareNew(group);
+            boolean isNew = creation.declareNew(group);
+            if (isNew) {
+                declaredNew.add(group);
+            }
+            return isNew;
         });
+    }
+
+    boolean isDeclaredNew(long group) {
+        return declaredNew.contains(group);
     }
 
     <R> RunningNode<R> start(GroupConfig config, StateMachine<R> machine) throws IOException {
@@ -231,7 +241,7 @@ public final class LifeCycle {
                                 + " restore the export under a different group number");
             }
             EntryId first = new ExportRestore(data, settings.clusterId(),
-                    settings.random(), bursts).beginFrom(export, config, machine);
+                    settings.random(), bursts).beginFrom(export, config, machine, isDeclaredNew(group));
             RunningNode<R> node = launch(config, machine);
             node.snapshots().agreement().save(first);
             return node;
@@ -252,6 +262,7 @@ public final class LifeCycle {
         }
         RunningNode<R> node = assembly.of(config, machine, agreement, choice);
         data.snapshots().restoreMark(group).clear(); // Only now: after a refused start, the restore may be repeated.
+        declaredNew.remove(group);
         groups.add(node);
         node.start();
         if (data.closing().getAsBoolean()) { // The closing thread may have missed this group.

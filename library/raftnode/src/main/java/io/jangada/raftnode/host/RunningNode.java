@@ -60,6 +60,7 @@ import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
@@ -163,21 +164,20 @@ public final class RunningNode<R> {
         OptionalLong firstChecksum = host.snapshots.firstState(id)
                 .read(host.writer.stored(id).hardState().term());
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
-        if (sets != null) {
-            sets.maybeFreeForLoad();
-        }
+        var check = new StartCheck(config, host.writer.stored(id), host.snapshots, guarded, working,
+                sets, new StartCheck.Host(memberId, host.lifeCycle().isDeclaredNew(id),
+                        host.writer.hasGroups()));
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
         GroupLoader.LogWriter marks = (resets, mark, state) -> host.data.writeNow(id, resets, mark,
                 state);
-        var loader = new GroupLoader(config, guarded, host.snapshots.store(), marks,
-                memberId, host.writer, host.memberFile::add, host.storedMembers::hadOthers,
-                host.bursts, bindings, saves == null ? null : saves.root());
+        var loader = new GroupLoader(config, guarded, marks, memberId, host.writer,
+                host.memberFile::add, host.storedMembers::hadOthers, host.bursts, bindings,
+                saves != null);
         var loaded = host.volumes.separates(host.writer.stored(id))
-                ? loader.loadNeither(storage, agreement)
-                : loader.load(storage,
-                        sets == null ? GroupLoader.FileRestore.NONE : sets::recover, agreement);
+                ? loader.loadNeither(check.withoutState(), storage, agreement)
+                : loader.load(check.plan(), storage, agreement);
         AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),
                 loaded.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());

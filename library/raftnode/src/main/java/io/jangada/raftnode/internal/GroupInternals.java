@@ -159,6 +159,11 @@ public final class GroupInternals {
         return WorkingState.in(machine).map(state -> state.probe(new DirectoryProbe.Listener() {}));
     }
 
+    /** Lets a new group replace the data of a {@code DirectoryState} in {@code machine} that does not implement {@code hasData}. */
+    public static void assumeNoData(StateMachine<?> machine) {
+        WorkingState.in(machine).ifPresent(WorkingState::assumeNoData);
+    }
+
     /** The stable log. It belongs to the node loop. */
     public Storage storage() {
         return node.reported().storage();

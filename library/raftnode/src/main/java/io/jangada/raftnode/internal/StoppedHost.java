@@ -31,6 +31,8 @@ import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.Volumes;
+import io.jangada.raftnode.snapshots.SnapshotDirectory;
+import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.SnapshotStore;
@@ -232,8 +234,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
         GroupLoader.Loaded recovered;
         try (SnapshotStore snapshots = openSnapshots()) {
-            recovered = GroupLoader.stopped(config, machine, snapshots,
-                    (_, _, _) -> {}, stored);
+            recovered = load(config, machine, snapshots, stored);
         }
         TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
         return new GroupExport(end.state().last(), end.uncommittedCount());
@@ -258,12 +259,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         try (Wal wal = Wal.openLazily(disk, walDirectory, config, identity, Runnable::run);
                 SnapshotStore snapshots = openSnapshots()) {
             long self = identity.memberId();
-            GroupLoader.Loaded recovered = GroupLoader.stopped(configAlone(group), machine,
-                    snapshots, (_, mark, hardState) -> {
-                        wal.mark(group, mark);
-                        wal.append(group, hardState, List.of());
-                        wal.force();
-                    }, wal.group(group));
+            GroupLoader.Loaded recovered = load(configAlone(group), machine, snapshots,
+                    wal.group(group));
             HardState before = recovered.storage().initialState().hardState();
             TailEnd end = TailEnd.read(recovered, wal.group(group), _ -> {});
             EntryId last = end.state().last();
@@ -287,6 +284,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             wal.force();
             return end.uncommittedCount();
         }
+    }
+
+    private GroupLoader.Loaded load(GroupConfig config, StateMachine<?> machine,
+            SnapshotStore snapshots, StoredGroup log) throws IOException {
+        var directory = new SnapshotDirectory(snapshots, disk, identity.clusterId(), Runnable::run);
+        return GroupLoader.stopped(config, machine,
+                new StartCheck(config, log, directory, machine, null, null, null).plan(), log);
     }
 
     private GroupConfig configAlone(long group) {

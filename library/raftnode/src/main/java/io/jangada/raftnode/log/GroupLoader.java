@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
-import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SlabPool;
@@ -26,24 +25,20 @@ import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.storage.LogMemory;
+import io.jangada.raftnode.storage.StartPlan;
 import io.jangada.raftnode.storage.WalWriter;
-import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotMark;
-import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a group from the disk, or begins a new one.
+ * Loads a group's log from the disk, or begins a new one, as its {@link StartPlan} says.
  *
  * <p>Every initial member of a new group writes a mark with the initial members at index 1, term 1,
  * as if the log had begun with an entry that is applied and compacted (etcd raft 3.7: a storage
@@ -54,12 +49,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the log has other groups and the new group has other members, the start only queues the mark. So many starts share one force.
  * The member promises nothing before the mark is durable: each vote and acknowledgement needs a higher term, whose record follows the
  * mark. A crash may then leave an initialized state without a log, and the next start writes the mark again. If an older copy of the log
- * is the real cause, the peers reveal the loss, as they do for a state in memory.
- *
- * <p>The state comes from the state machine's own storage if that has all entries up to the log's
- * mark, otherwise from the newest snapshot file. A file from another member may be ahead of the
- * log, if this member crashed before it wrote the log's mark. Its entries are committed, so the
- * loader first writes the mark.
+ * is the real cause, the peers reveal the loss, as they do for a state in memory. The mark of a {@code DirectoryState} is never queued,
+ * because its files would then look like those of a group whose log is lost.
  *
  * <p>Belongs to the thread that starts the group; it writes the log through the WAL loop.
  */
@@ -97,24 +88,13 @@ public final class GroupLoader {
         }
     }
 
-    /** Repeats a restore of files that a crash has interrupted. */
-    public interface FileRestore {
-        /** For a state machine without file snapshots. */
-        FileRestore NONE = (_, held, _) -> held;
-
-        /** Returns the position of {@code machine}, which has recovered {@code held}. The log begins after {@code mark}. */
-        AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
-                throws IOException;
-    }
-
     private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
-            LogLevels levels, Bindings bindings, @Nullable Path saves) {}
+            LogLevels levels, Bindings bindings, boolean hasSaves) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
     private final GroupConfig config;
     private final StateMachine<?> machine;
-    private final SnapshotStore snapshots;
     private final LogWriter marks;
     private final StoredGroup stored;
     /** Null without a host. */
@@ -132,65 +112,49 @@ public final class GroupLoader {
      * @param lost records that this member has lost data of a group
      * @param hadOthers whether a group had other members after its last change
      * @param bindings gets the bindings of the committed entries
-     * @param saves the directory of the saves; null unless the state is a {@code DirectoryState}
+     * @param hasSaves whether the state is a {@code DirectoryState}
      */
-    public GroupLoader(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            LogWriter marks, long memberId, WalWriter writer, LongConsumer lost,
-            LongPredicate hadOthers, LogLevels levels, Bindings bindings, @Nullable Path saves) {
-        this(config, machine, snapshots, writer.stored(config.group()), marks,
-                new Host(memberId, writer, lost, hadOthers, levels, bindings, saves));
+    public GroupLoader(GroupConfig config, StateMachine<?> machine, LogWriter marks, long memberId,
+            WalWriter writer, LongConsumer lost, LongPredicate hadOthers, LogLevels levels,
+            Bindings bindings, boolean hasSaves) {
+        this(config, machine, writer.stored(config.group()), marks,
+                new Host(memberId, writer, lost, hadOthers, levels, bindings, hasSaves));
     }
 
-    private GroupLoader(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
-            StoredGroup stored, LogWriter marks, @Nullable Host host) {
+    private GroupLoader(GroupConfig config, StateMachine<?> machine, StoredGroup stored,
+            LogWriter marks, @Nullable Host host) {
         this.config = config;
         this.machine = machine;
-        this.snapshots = snapshots;
         this.stored = stored;
         this.marks = marks;
         this.host = host;
     }
 
-    /** Like {@link #load}, without a host. {@code config} names only this member, so no log is reset. */
-    public static Loaded stopped(GroupConfig config, StateMachine<?> machine,
-            SnapshotStore snapshots, LogWriter marks, StoredGroup stored) throws IOException {
+    /** Like {@link #load}, without a host. It writes nothing to the log, and refuses a plan that waits. */
+    public static Loaded stopped(GroupConfig config, StateMachine<?> machine, StartPlan plan,
+            StoredGroup stored) throws IOException {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
                 new FairScheduler(Runnable::run, Runnable::run, _ -> false).newFlow());
-        return new GroupLoader(config, machine, snapshots, stored, marks, null)
-                .load(storage, FileRestore.NONE, null);
+        return new GroupLoader(config, machine, stored, (_, _, _) -> {}, null).load(plan, storage,
+                null);
     }
 
     /**
-     * Reads the disk, and makes the state machine match the log.
+     * Carries out {@code plan}, and reads the log.
      *
      * @param storage is empty, and gets the log
      * @param agreement null without a host
-     * @throws IOException if the disk fails, if state and log come from different histories, or if
-     *     one of them is incomplete and no other member can help
+     * @throws IOException if the disk fails, or if the plan waits and no other member can help
      */
-    public Loaded load(GroupStorage storage, FileRestore files, @Nullable Agreement agreement)
+    public Loaded load(StartPlan plan, GroupStorage storage, @Nullable Agreement agreement)
             throws IOException {
         readLog();
-        AppliedState applied = files.recover(machine, machine.recover(), mark.id());
-        if (mark.index() == 0 && hardState.isEmpty()) {
-            maybeBegin(applied);
-        }
-        if (applied.index() < Math.max(mark.index(), 1)) {
-            applied = fromFile(applied);
-        } else {
-            LogMatching.require(stored, applied.last());
-        }
-        checkGeneration(applied);
-        if (applied.index() > lastIndex) {
-            beginAnew(applied, "group " + config.group() + ": the state machine has applied entry "
-                    + applied.last() + ", but the log ends at index "
-                    + lastIndex
-                    + ": the log and the state do not match. One of them may be an older copy");
-        }
-        if (host != null && hardState.isEmpty()) {
-            recordJoin();
-        }
+        AppliedState applied = switch (plan.step()) {
+            case RESUME -> resume(plan);
+            case FOUND -> found(plan);
+            case WAIT -> beginAnew(plan);
+        };
         if (agreement != null) {
             agreement.recovered(mark.id(), lastIndex);
         }
@@ -207,9 +171,10 @@ public final class GroupLoader {
      * Like {@link #load}, for a log that may not belong to the state. Uses neither, and writes nothing: the member waits for a leader's
      * snapshot.
      */
-    public Loaded loadNeither(GroupStorage storage, Agreement agreement) throws IOException {
+    public Loaded loadNeither(StartPlan.Loading withoutState, GroupStorage storage,
+            Agreement agreement) throws IOException {
         readLog();
-        AppliedState _ = machine.recover();
+        withoutState.run();
         lacksState = true;
         moveTo(true, SnapshotMark.NONE);
         agreement.recovered(mark.id(), lastIndex);
@@ -233,45 +198,30 @@ public final class GroupLoader {
         return 0;
     }
 
-    /** Begins the empty log of an initial member. */
-    private void maybeBegin(AppliedState applied) throws IOException {
-        boolean mayQueue = host != null && host.writer().hasGroups() && config.members().size() > 1;
-        if (applied.index() == 0 && config.start() == GroupStart.NEW) {
-            moveTo(false, new SnapshotMark(Generations.BOOTSTRAP, initialMembers()));
-            owesMark = true;
-        } else if (mayQueue && applied.last().equals(Generations.BOOTSTRAP)
-                && applied.confState().voters().size() > 1) {
-            moveTo(false, new SnapshotMark(applied.last(), applied.confState()));
-            owesMark = true;
+    private AppliedState resume(StartPlan plan) throws IOException {
+        plan.loading().run();
+        if (host != null && hardState.isEmpty()) {
+            recordJoin();
         }
-        if (owesMark && !mayQueue) {
+        return plan.held();
+    }
+
+    /** Begins the empty log of an initial member. */
+    private AppliedState found(StartPlan plan) throws IOException {
+        moveTo(false, new SnapshotMark(plan.held().last(), plan.held().confState()));
+        owesMark = host != null && host.writer().hasGroups() && config.members().size() > 1
+                && !host.hasSaves();
+        if (!owesMark) {
             rewrite(false, mark);
         }
+        plan.loading().run();
+        return plan.held();
     }
 
     /* No start founds a group that has a term, not even in an earlier release. */
     private void recordJoin() throws IOException {
         hardState = new HardState(Generations.BOOTSTRAP.term(), 0, 0);
         rewrite(false, SnapshotMark.NONE);
-    }
-
-    private void checkGeneration(AppliedState held) throws IOException {
-        int range = Generations.range(held.last().term());
-        // A member that has lost all may have moved on from the beginning of a group: see Fence.
-        boolean hasMovedOn = Generations.isEmptyStart(mark.id()) && held.last().equals(mark.id());
-        boolean isSuperseded = Generations.supersedes(hardState.term(),
-                new EntryId(mark.id().term(), lastIndex));
-        if (held.index() > 0 && !hasMovedOn && !isSuperseded
-                && range < Generations.range(hardState.term())) {
-            throw new IOException("group " + config.group()
-                    + " was re-created or recovered, but its state machine still holds the state of an earlier"
-                    + " group with this number. The log is from "
-                    + Generations.describe(Generations.range(hardState.term()))
-                    + ", and the state is from "
-                    + Generations.describe(range)
-                    + ". The generation increases with each re-creation or recovery. To continue, move that state"
-                    + " away, and start the group with an empty state machine");
-        }
     }
 
     private long lastChange(GroupStorage storage, AppliedState applied) {
@@ -290,60 +240,6 @@ public final class GroupLoader {
         lastIndex = LogMatching.lastIndex(stored);
     }
 
-    private long term(long index) throws IOException {
-        return stored.read(index, 0).getFirst().term();
-    }
-
-    private AppliedState fromFile(AppliedState held) throws IOException {
-        Optional<SnapshotFile> newest = snapshots.newest(config.group());
-        if (newest.isPresent() && newest.get().id().index() >= mark.index()
-                && newest.get().id().index() > held.index()) {
-            return restore(newest.get());
-        }
-        checkGeneration(held);
-        if (mark.index() > held.index() && !Generations.isEmptyStart(mark.id())) {
-            beginAnew(held, "group " + config.group() + ": the log starts after entry "
-                    + mark.id() + ", but " + describeMissing(held));
-        }
-        if (!Generations.isEmptyStart(mark.id())) {
-            return held;
-        }
-        AppliedState first = new AppliedState(mark.id(), mark.confState());
-        machine.initialize(first);
-        return first;
-    }
-
-    private String describeMissing(AppliedState held) throws IOException {
-        String missing = host != null && host.saves() != null
-                ? "there is no saved state in " + host.saves()
-                : "the state machine has only applied entries up to " + held.last()
-                        + ", and there is no intact snapshot file in " + snapshots.directory();
-        return missing + " that contains the missing entries"
-                + (snapshots.broken().isEmpty()
-                        ? ""
-                        : "; these snapshot files were set aside as corrupt: "
-                                + snapshots.broken());
-    }
-
-    private AppliedState restore(SnapshotFile file) throws IOException {
-        AppliedState at = new AppliedState(file.id(), file.confState());
-        if (!logHas(file.id())) {
-            rewrite(false, new SnapshotMark(file.id(), file.confState()));
-        }
-        try (InputStream in = file.open()) {
-            machine.restore(at, in);
-        }
-        return at;
-    }
-
-    private boolean logHas(EntryId id) throws IOException {
-        if (id.index() == mark.index()) {
-            return id.equals(mark.id());
-        }
-        return id.index() > mark.index() && id.index() <= lastIndex
-                && term(id.index()) == id.term();
-    }
-
     /**
      * Lets the log begin after the state that the state machine has. This member has lost the later
      * entries, and its peers must send them. If the state machine has no state of a new group, the
@@ -352,11 +248,16 @@ public final class GroupLoader {
      * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
      * {@link GroupLog} gets a leader's. Only then has this member lost a promise.
      *
-     * @param flaw the problem
+     * @return the position of the state machine
      * @throws IOException if the group has no other member
      */
-    private void beginAnew(AppliedState held, String flaw) throws IOException {
-        if (host == null || isOnlyVoter(host, held)) {
+    private AppliedState beginAnew(StartPlan plan) throws IOException {
+        String flaw = plan.flaw();
+        AppliedState held = plan.held();
+        if (host == null || isOnlyVoter(host, plan.found())) {
+            if (!plan.advice().isEmpty()) {
+                throw new IOException(flaw + ". " + plan.advice());
+            }
             throw new IOException(flaw
                     + ". As far as this member knows, there is no other member that could repair this one. Keep this"
                     + " member's files, and use the first remedy that applies. (1) If you still"
@@ -366,25 +267,38 @@ public final class GroupLoader {
                     + " (4) Only if no member has the data, restore a backup into new directories");
         }
         LOGGER.log(host.levels().of(Level.ERROR, "log and state do not match", config.group()),
-                flaw + ". The other members will repair this one if they can elect a leader."
-                        + " If they cannot, put back the state machine's files or the WAL, whichever is missing");
+                plan.advice().isEmpty()
+                        ? flaw + ". The other members will repair this one if they can elect a leader."
+                                + " If they cannot, put back the state machine's files or the WAL, whichever is missing"
+                        : flaw + ", so the member waits for a leader. " + plan.advice());
+        plan.loading().run();
         lacksState = held.index() <= lastIndex;
-        if (!lacksState) {
+        if (plan.found().index() > lastIndex) {
             host.lost().accept(config.group());
+        }
+        if (!lacksState) {
             rewrite(true, new SnapshotMark(held.last(), held.confState()));
         } else if (held.index() > 0) {
             moveTo(true, new SnapshotMark(held.last(), held.confState()));
         } else {
             moveTo(true,
                     config.start() == GroupStart.NEW && !OnlyVoter.isByConfig(config)
-                            && Generations.range(hardState.term()) == 0 && host.saves() == null
+                            && Generations.range(hardState.term()) == 0 && !host.hasSaves()
                                     ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
                                     : SnapshotMark.NONE);
+            if (mark.index() > 0) {
+                held = new AppliedState(mark.id(), mark.confState());
+                machine.initialize(held);
+            }
         }
+        return held;
     }
 
     /* A member that has joined may name only itself for good. So that list counts only if the disk shows no other voter. */
     private boolean isOnlyVoter(Host on, AppliedState held) throws IOException {
+        if (lastIndex == 0 && config.start() == GroupStart.JOIN) {
+            return false;
+        }
         if (held.index() > lastIndex) {
             return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
         }

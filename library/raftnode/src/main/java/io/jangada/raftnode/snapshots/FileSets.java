@@ -5,6 +5,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
@@ -105,8 +106,32 @@ public final class FileSets {
 
     /** Gives all further sets higher numbers than {@code directory} has. The distance stays random. */
     void continueAfter(Path directory) {
-        long number = HexFormat.fromHexDigitsToLong(String.valueOf(directory.getFileName()));
+        long number = numberOf(directory);
         numbers.updateAndGet(own -> own >= number ? own : own + number);
+    }
+
+    static long numberOf(Path directory) {
+        return HexFormat.fromHexDigitsToLong(String.valueOf(directory.getFileName()));
+    }
+
+    /** Whether there is a file below {@code directory}. */
+    boolean hasFiles(Path directory) throws IOException {
+        for (String name : disk.listDirectories(directory)) {
+            if (hasFiles(directory.resolve(name))) {
+                return true;
+            }
+        }
+        return !disk.list(directory).isEmpty();
+    }
+
+    /** Moves what there is of a set. The manifest goes last, because a start would delete a directory without one. */
+    void move(Path directory, SetAside.Folder folder) throws IOException {
+        if (disk.listDirectories(root).contains(String.valueOf(directory.getFileName()))) {
+            folder.move(directory);
+        }
+        if (disk.exists(manifestOf(directory))) {
+            folder.move(manifestOf(directory));
+        }
     }
 
     static void deleteOrLog(Disk disk, Path directory) {
@@ -141,40 +166,19 @@ public final class FileSets {
         disk.delete(directory);
     }
 
-    /**
-     * If the state machine is behind the log's beginning, restores the set that the log begins with. Then deletes all sets, unless
-     * that has failed. Returns the state machine's position.
-     *
-     * @param mark the entry after which the log begins
-     */
-    public AppliedState recover(StateMachine<?> machine, AppliedState held, EntryId mark)
-            throws IOException {
-        Optional<ReceivedFiles> needed = held.index() < mark.index()
-                ? find(mark)
-                : Optional.empty();
-        if (needed.isPresent()) {
-            needed.get().restoreInto(machine);
-        } else if (held.index() < mark.index() && !disk.list(root).isEmpty()) {
-            return held; // A damaged set may be all that is left of the state.
-        } else if (saves == null && held.index() > 0 && !disk.list(root).isEmpty()) {
+    /** Deletes all sets, once {@code machine} has started with the state {@code held}. */
+    void deleteAfterStart(StateMachine<?> machine, AppliedState held) throws IOException {
+        if (saves == null && held.index() > 0 && !disk.list(root).isEmpty()) {
             // The process may have ended in a restore, with a new state that is not durable yet.
             try (StateSnapshot state = machine.snapshot()) {
                 state.persist();
             }
         }
         deleteAll();
-        return needed.map(ReceivedFiles::at).orElse(held);
     }
 
-    /** Frees the space of an interrupted transfer before a directory state copies its last save, if the log continues from that save. */
-    public void maybeFreeForLoad() throws IOException {
-        if (saves != null && all().findAny().isPresent()
-                && saves.reachesLog(saves.storedPosition().orElse(EntryId.ZERO).index())) {
-            deleteAll();
-        }
-    }
-
-    private Optional<ReceivedFiles> find(EntryId id) throws IOException {
+    /** The intact set that was received for {@code id}. */
+    Optional<ReceivedFiles> find(EntryId id) throws IOException {
         for (String name : disk.list(root)) {
             Path directory = root.resolve(name.replace(MANIFEST_SUFFIX, ""));
             try {

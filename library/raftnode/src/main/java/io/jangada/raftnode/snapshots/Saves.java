@@ -6,14 +6,21 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.LogMatching;
+import io.jangada.raftnode.storage.SetAside;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -27,10 +34,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable state of a {@code DirectoryStateMachine}: sets of files in {@code <group>.saves} (ADR 36). Their numbers rise in the order in
  * which the state machine had their states. A set counts once its manifest has its name, and the highest such set is the <i>last save</i>.
+ * If the directory also has sets that it has not written, the log and {@link RecentSaves} decide, and the other sets are set aside.
  *
  * <p>Thread-safe: the last save is one atomic value, because a restore may overtake a save that is still being made durable.
  */
 public final class Saves {
+    private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
+
     /** Fills a new directory. */
     interface Content {
         FileTree writeTo(Disk disk, Path directory) throws IOException;
@@ -42,38 +52,37 @@ public final class Saves {
 
     final FileSets sets;
     final LateWriters lateWriters = new LateWriters();
+    private final StoredGroup log;
+    /** The entry after which the log began at the start. */
     private final EntryId mark;
+    private final RecentSaves recent;
+    private final SetAside aside;
     private final AtomicReference<@Nullable StoredSave> last = new AtomicReference<>();
     /** The other sets that the start has found. */
     private final Queue<Path> leftovers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** @param mark the entry after which the log begins */
-    Saves(FileSets sets, EntryId mark) {
+    Saves(FileSets sets, StoredGroup log, SetAside aside) {
         this.sets = sets;
-        this.mark = mark;
+        this.log = log;
+        this.aside = aside;
+        mark = log.mark().id();
+        recent = new RecentSaves(sets);
+    }
+
+    /** Whether the disk has a complete save. Blocks. */
+    boolean exist() throws IOException {
+        return sets.complete().findAny().isPresent();
     }
 
     /** The position of the last save on the disk. Changes nothing. Blocks. */
-    Optional<EntryId> storedPosition() throws IOException {
-        return Optional.ofNullable(find()).map(kept -> kept.manifest().at().last());
+    Optional<AppliedState> storedPosition() throws IOException {
+        return Optional.ofNullable(find()).map(kept -> kept.manifest().at());
     }
 
-    /** Finds the last save, deletes all other sets, and returns its position; none if the log does not continue from it. Blocks. */
-    AppliedState open() throws IOException {
-        sets.deleteDrafts();
-        StoredSave found = find();
-        last.set(found);
-        leftovers.clear();
-        AppliedState at = found == null ? AppliedState.NONE : found.manifest().at();
-        if (found != null) {
-            sets.disk.syncDirectory(sets.root); // The process may have ended right after the rename.
-            sets.continueAfter(found.set().directory());
-        }
-        sets.all().filter(set -> found == null || !set.equals(found.set().directory()))
-                .forEach(leftovers::add);
-        maybeDeleteLeftovers(at);
-        return reachesLog(at.index()) ? at : AppliedState.NONE;
+    /** As {@link #storedPosition}; none if a gap separates that save from the log. */
+    AppliedState position() throws IOException {
+        return storedPosition().filter(at -> reachesLog(at.index())).orElse(AppliedState.NONE);
     }
 
     /** Whether the log that the start has found has all entries after a state at {@code index}. */
@@ -81,30 +90,89 @@ public final class Saves {
         return index >= mark.index() || Generations.isEmptyStart(mark);
     }
 
-    /* While the log lacks its state, a set that has lost its manifest may be all that is left. */
-    private void maybeDeleteLeftovers(AppliedState durable) {
-        if (reachesLog(durable.index())) {
-            deleteLeftovers();
+    /** Finds the last save. Blocks. */
+    void open() throws IOException {
+        openWithoutLast();
+        StoredSave found = find();
+        last.set(found);
+        if (found != null) {
+            sets.disk.syncDirectory(sets.root); // The process may have ended right after the rename.
+            leftovers.remove(found.set().directory());
         }
     }
 
-    private void deleteLeftovers() {
-        for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
-            sets.delete(set);
-        }
+    /** Uses none of the sets on the disk. They stay until the next save sets them aside. Blocks. */
+    public void openWithoutLast() throws IOException {
+        sets.deleteDrafts();
+        sets.complete().max(Comparator.naturalOrder()).ifPresent(sets::continueAfter);
+        sets.all().forEach(leftovers::add);
     }
 
-    /* Release 0.5.0 gave a member that missed its saves an empty one. That must not hide a save which the operator puts back. */
-    private @Nullable StoredSave find() throws IOException {
-        StoredSave empty = null;
-        for (Path directory : sets.complete().toList().reversed()) {
-            StoredSave kept = read(directory);
-            if (!Generations.isEmptyStart(kept.manifest().at().last())) {
-                return kept;
+    /**
+     * Deletes the predecessors of the last save, and sets the other complete sets aside. Blocks.
+     *
+     * @param hasState whether the log's state is on the disk. Otherwise an incomplete set may be all that is left of it
+     */
+    void clearLeftovers(boolean hasState) throws IOException {
+        if (leftovers.isEmpty()) {
+            return;
+        }
+        List<Path> own = recent.read();
+        StoredSave kept = last.get();
+        boolean isOwnKept = kept != null && own.contains(kept.set().directory());
+        for (Path set : List.copyOf(leftovers)) {
+            if (sets.disk.exists(FileSets.manifestOf(set))
+                    ? isOwnKept && own.contains(set)
+                    : hasState || !sets.hasFiles(set)) {
+                leftovers.remove(set);
+                sets.delete(set);
             }
-            empty = empty == null ? kept : empty;
         }
-        return empty;
+        setLeftoversAside();
+    }
+
+    private void setLeftoversAside() throws IOException {
+        if (leftovers.isEmpty()) {
+            return;
+        }
+        SetAside.Folder folder = aside.newFolder(sets.group, SetAside.Reason.UNMATCHED);
+        for (Path set = leftovers.poll(); set != null; set = leftovers.poll()) {
+            sets.move(set, folder);
+        }
+        if (sets.hasFiles(folder.path())) {
+            LOGGER.log(Level.WARNING, folder.announce("saved states that the log does not continue"));
+        }
+    }
+
+    /*
+     * The newest save that this directory has written comes first. If the log does not continue it, a save that the operator has put back
+     * may fit. An empty save fits too many logs, and release 0.5.0 gave one to a member that missed its saves. So it hides no other.
+     */
+    private @Nullable StoredSave find() throws IOException {
+        List<Path> complete = sets.complete().toList().reversed();
+        List<Path> own = complete.size() > 1 ? recent.read() : List.of();
+        Optional<Path> newest = complete.stream().filter(own::contains).findFirst();
+        StoredSave best = newest.isPresent() ? read(newest.get()) : null;
+        if (best != null && isContinued(best)) {
+            return best;
+        }
+        for (Path directory : complete.stream().filter(set -> !own.contains(set)).toList()) {
+            StoredSave other = read(directory);
+            if (!isEmptyStart(other) && isContinued(other)) {
+                return other;
+            }
+            best = best == null || (isEmptyStart(best) && !isEmptyStart(other)) ? other : best;
+        }
+        return best;
+    }
+
+    private boolean isContinued(StoredSave save) throws IOException {
+        EntryId at = save.manifest().at().last();
+        return at.index() >= mark.index() && LogMatching.covers(log, at);
+    }
+
+    private static boolean isEmptyStart(StoredSave save) {
+        return Generations.isEmptyStart(save.manifest().at().last());
     }
 
     private StoredSave read(Path directory) throws IOException {
@@ -189,9 +257,6 @@ public final class Saves {
 
     /** Writes a new set, and makes it the last save. Only the state machine's thread. Blocks. */
     void replace(AppliedState at, Content content) throws IOException {
-        if (!Generations.isPastStart(mark)) {
-            deleteLeftovers(); // The log is whole and its first state is here. An interrupted copy would take this copy's space.
-        }
         SharedSet set = new SharedSet(sets, newDirectory());
         try {
             FileTree tree = content.writeTo(sets.disk, set.directory());
@@ -213,6 +278,8 @@ public final class Saves {
         try (DiskFile file = sets.disk.create(FileSets.draftOf(set.directory()))) {
             file.write(next.encoded().asByteBuffer(), 0);
         }
+        StoredSave kept = last.get();
+        recent.add(set.directory(), kept == null ? null : kept.set().directory());
         return next;
     }
 
@@ -225,13 +292,14 @@ public final class Saves {
             throw new NotSavedException(new InterruptedIOException(
                     "the snapshot was cancelled, because the group has stopped"));
         }
+        recent.force();
         sets.disk.rename(FileSets.draftOf(set.directory()), FileSets.manifestOf(set.directory()));
         sets.disk.syncDirectory(sets.root);
         StoredSave before = last.getAndUpdate(kept -> next.follows(kept) ? next : kept);
         if (before != null) {
             (next.follows(before) ? before : next).set().releaseNow();
         }
-        maybeDeleteLeftovers(next.manifest().at());
+        setLeftoversAside();
         lateWriters.dropSuspect();
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
@@ -35,8 +36,8 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
             return null;
         }
         Saves saves = new Saves(
-                sets(log.group(), SAVES_SUFFIX, random.nextInt(Integer.MAX_VALUE), null),
-                log.mark().id());
+                sets(log.group(), SAVES_SUFFIX, random.nextInt(Integer.MAX_VALUE), null), log,
+                setAside());
         state.attach(saves);
         return state;
     }
@@ -52,8 +53,9 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
     }
 
     /** The position of the last save of a group that does not run. Blocks. */
-    public Optional<EntryId> lastSave(long group) throws IOException {
-        return new Saves(sets(group, SAVES_SUFFIX, 0, null), EntryId.ZERO).storedPosition();
+    public Optional<EntryId> lastSave(StoredGroup log) throws IOException {
+        return new Saves(sets(log.group(), SAVES_SUFFIX, 0, null), log, setAside()).storedPosition()
+                .map(AppliedState::last);
     }
 
     /**

@@ -29,10 +29,18 @@ public final class WorkingState<R> {
     /** Finds a state behind wrappers, in the way of {@code SessionSearch}. */
     private static final ScopedValue<List<WorkingState<?>>> FOUND = ScopedValue.newInstance();
 
+    /** What the application's own files have. */
+    enum Data {
+        NONE, SOME, UNKNOWN
+    }
+
     private final DirectoryState<R> state;
     private final SavedSessions sessions = new SavedSessions();
     private DirectoryProbe.Listener listener = new DirectoryProbe.Listener() {};
     private @Nullable Saves saves;
+    /** Whether the last save may replace the application's data. */
+    private boolean mayLoad;
+    private Data dataIfUntold = Data.UNKNOWN;
     /** The names in the loaded save, if that had no bytes, and no command has followed; otherwise empty. */
     private Set<String> blankNames = Set.of();
     /** Written by the state machine's thread, read by any thread. */
@@ -66,6 +74,7 @@ public final class WorkingState<R> {
                             + ": create a separate instance for each group and host");
         }
         saves = next;
+        mayLoad = false;
     }
 
     public Saves saves() {
@@ -78,13 +87,53 @@ public final class WorkingState<R> {
         return saves;
     }
 
-    /** Loads the last save, and returns its position. Without one that the log continues, the application's data stays until the group has a state for it. */
-    public AppliedState recover() throws IOException {
-        AppliedState at = saves().open();
-        if (at.index() > 0) {
-            load();
+    /** Asks the application. */
+    Data data() throws IOException {
+        try {
+            return state.hasData() ? Data.SOME : Data.NONE;
+        } catch (UnsupportedOperationException _) {
+            return dataIfUntold;
+        } catch (Exception own) {
+            throw new IOException("the state machine's hasData() failed: " + own, own);
+        } finally {
+            Interrupts.clear();
         }
-        return at;
+    }
+
+    /** For the test kit, whose data is never the last copy: a state that cannot tell counts as empty. */
+    public void assumeNoData() {
+        dataIfUntold = Data.NONE;
+    }
+
+    /** What the user must do before a new group may replace the application's data; empty if that loses nothing. */
+    public Optional<String> obstacleToFirstLoad(boolean isDeclaredNew) throws IOException {
+        return switch (data()) {
+            case NONE -> Optional.empty();
+            case SOME -> Optional.of("DirectoryState.hasData returns true. If this host has lost its"
+                    + " directory, put that back, or start the group with GroupStart.JOIN if other members run it. To begin"
+                    + " a new group with this data, import it with DirectoryStateMachine.firstState. To begin"
+                    + " any new group, move the state's own files away");
+            case UNKNOWN -> isDeclaredNew
+                    ? Optional.empty()
+                    : Optional.of("The host cannot tell whether there is any. Implement DirectoryState.hasData in "
+                            + state.getClass().getName()
+                            + "; it returns false if the state is only in memory");
+        };
+    }
+
+    /** Lets {@link #recover} load the last save. */
+    void allowLoad() {
+        mayLoad = true;
+    }
+
+    /** Loads the last save, and returns its position. Unless the {@link StartCheck} has allowed that, the application's data stays. */
+    public AppliedState recover() throws IOException {
+        StoredSave last = saves().last();
+        if (!mayLoad || last == null) {
+            return AppliedState.NONE;
+        }
+        load();
+        return last.manifest().at();
     }
 
     /** Begins with an empty save. So a start always has one to go back to, however far the application's own files have come. */
@@ -100,6 +149,7 @@ public final class WorkingState<R> {
 
     /** Loads the last save. The application gets a copy of each file that it may change, because the save is the only durable state. */
     public void load() throws IOException {
+        mayLoad = true;
         Path scratch = newScratch();
         try {
             saves().loadLast(scratch, state::neverChanges, copy -> {

@@ -57,6 +57,12 @@ public record SetAside(Disk disk, Path directory) {
             disk.syncDirectory(requireNonNull(from.getParent()));
         }
 
+        /** The line for the host's log, once {@code what} has moved here. */
+        public String announce(String what) {
+            return "set aside " + what + " group=" + group + " directory=" + path
+                    + " hint=\"the host never deletes these files. They are not needed if the group has all its data\"";
+        }
+
         /** The size of all files. Each hard link counts. */
         public long bytes() throws IOException {
             return bytesIn(path);

@@ -65,6 +65,7 @@ final class VirtualGroup<R, S> {
                         Stream.concat(founders.stream(), Stream.of(self)).toList());
         S state = states.create(self.id());
         StateMachine<R> machine = states.machine(state);
+        GroupInternals.assumeNoData(machine);
         try {
             RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
             running.put(self.id(),

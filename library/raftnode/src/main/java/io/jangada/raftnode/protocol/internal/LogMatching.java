@@ -55,6 +55,21 @@ public final class LogMatching {
         }
     }
 
+    /** Whether {@code log} has the entry {@code id}, or may have had it before its mark. */
+    public static boolean covers(StoredGroup log, EntryId id) throws IOException {
+        return id.index() < log.mark().index()
+                ? id.term() <= log.mark().id().term()
+                : id.index() <= lastIndex(log) && term(log, id.index()) == id.term();
+    }
+
+    /** Whether {@code log} lacks the entry {@code id}, but a later version of that log could have it. */
+    public static boolean mayFollow(StoredGroup log, EntryId id) throws IOException {
+        long committed = Math.max(log.mark().index(),
+                Math.min(log.hardState().commit(), lastIndex(log)));
+        return id.index() > committed && !covers(log, id)
+                && (committed == 0 || id.term() >= term(log, committed));
+    }
+
     private static long term(StoredGroup log, long index) throws IOException {
         return index == log.mark().index()
                 ? log.mark().id().term()

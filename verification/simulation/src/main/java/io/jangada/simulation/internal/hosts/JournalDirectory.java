@@ -36,6 +36,11 @@ final class JournalDirectory implements DirectoryState<Journal.Sum> {
     }
 
     @Override
+    public boolean hasData() {
+        return sum().count() > 0;
+    }
+
+    @Override
     public void save(Path directory) throws IOException {
         if (sum().count() > 0) {
             Files.createLink(directory.resolve("link"), Files.writeString(directory.resolve("file"),

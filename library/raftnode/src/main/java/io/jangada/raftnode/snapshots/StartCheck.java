@@ -1,0 +1,297 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.raft.model.ConfState;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.LogMatching;
+import io.jangada.raftnode.protocol.internal.OnlyVoter;
+import io.jangada.raftnode.state.ReceivedSnapshot;
+import io.jangada.raftnode.storage.StartPlan;
+import io.jangada.wal.SnapshotFile;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.SnapshotStore.Listed;
+import io.jangada.wal.StoredGroup;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a group's log with its snapshots, its saves and the application's data, and decides how the group starts. The check loads and
+ * deletes nothing. It only renames a corrupt stream.
+ *
+ * <p>The log is the authority: a snapshot never replaces it, and counts only if the log has its last entry. The first row that applies decides:
+ *
+ * <pre>
+ * the disk shows                                                  the member
+ * a state or a save, whose last entry the log has                 resumes with it
+ * a state or a save that contradicts the log                      refuses to start
+ * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
+ * a snapshot whose last entry the log has                         restores it
+ * a log that begins after a state that is missing                 waits
+ * a log that begins empty                                         replays it
+ * no log                                                          founds the group, or joins it
+ * </pre>
+ *
+ * A member that does not wait sets all other snapshots aside. A member that waits leaves them all.
+ *
+ * <p>The files of a {@code DirectoryState} have no position. So only a save or a log entry shows that they are this log's working copy.
+ * Without either, they may be the last copy of a group whose log is lost, or a database that never belonged to a group. The member then
+ * waits, unless {@link WorkingState#obstacleToFirstLoad} finds nothing to lose.
+ *
+ * <p>Belongs to the thread that starts the group. The methods block.
+ */
+public final class StartCheck {
+    private final GroupConfig config;
+    private final StoredGroup log;
+    private final SnapshotStore store;
+    private final StateMachine<?> machine;
+    private final @Nullable WorkingState<?> working;
+    private final @Nullable FileSets transfers;
+    private final @Nullable Host host;
+    private final EntryId mark;
+    private final long lastIndex;
+    /** The intact streams from the log's mark on, and the older ones of a later term, if the log lacks their last entries. */
+    private final List<Listed> unmatched = new ArrayList<>();
+    private final StateLoader loader;
+
+    /**
+     * What an open host knows about the group.
+     *
+     * @param isDeclaredNew whether the application has just called {@code declareNew}
+     * @param hasGroups whether the log has other groups
+     */
+    public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups) {}
+
+    /**
+     * @param working null unless the state is a {@code DirectoryState}
+     * @param transfers null if the state machine has only streams
+     * @param host null if the group will not run; nothing is set aside then
+     */
+    public StartCheck(GroupConfig config, StoredGroup log, SnapshotDirectory directory,
+            StateMachine<?> machine, @Nullable WorkingState<?> working,
+            @Nullable FileSets transfers, @Nullable Host host) throws IOException {
+        this.config = config;
+        this.log = log;
+        this.machine = machine;
+        this.working = working;
+        this.transfers = transfers;
+        this.host = host;
+        store = directory.store();
+        mark = log.mark().id();
+        lastIndex = LogMatching.lastIndex(log);
+        for (Listed file : store.list(config.group())) {
+            if (!file.isBroken() && !LogMatching.covers(log, file.id())) {
+                unmatched.add(file);
+            }
+        }
+        loader = new StateLoader(config.group(), directory, machine, working, transfers,
+                host == null ? List.of() : unmatched);
+    }
+
+    /** @throws IOException if the disk fails, or if the state and the log come from different histories */
+    public StartPlan plan() throws IOException {
+        AppliedState held = working == null ? machine.recover() : working.saves().position();
+        if (held.index() >= Math.max(mark.index(), 1)) {
+            return fromState(held);
+        }
+        Optional<StartPlan> outdated = maybeWaitForLog(held);
+        if (outdated.isPresent()) {
+            return outdated.get();
+        }
+        Optional<ReceivedSnapshot> snapshot = findSnapshot();
+        return snapshot.isPresent() ? fromSnapshot(snapshot.get()) : fromLogAlone(held);
+    }
+
+    /** Instead of a {@link #plan}, if the log may belong to another volume than the state: prepares the state machine for a leader's snapshot. */
+    public StartPlan.Loading withoutState() throws IOException {
+        if (working == null) {
+            AppliedState _ = machine.recover();
+        }
+        return loader::leave;
+    }
+
+    private StartPlan fromState(AppliedState held) throws IOException {
+        LogMatching.require(log, held.last());
+        checkGeneration(held);
+        if (held.index() <= lastIndex) {
+            return StartPlan.resume(held, () -> loader.keep(held));
+        }
+        if (hasLostQueuedMark(held)) {
+            return unlessDataIsAtRisk(StartPlan.found(held, () -> loader.keep(held)));
+        }
+        if (working == null) {
+            return beyondLog("the state machine has applied entry", held, held, loader::leave);
+        }
+        WorkingState<?> state = working;
+        String what = "the last saved state in " + state.saves().root() + " has entry";
+        return state.data() == WorkingState.Data.NONE
+                ? beyondLog(what, held, held, () -> loader.showLastSave(state))
+                : beyondLog(what, held, AppliedState.NONE, loader::leave);
+    }
+
+    /* A crash may leave an initialized state without a log: see GroupLoader. */
+    private boolean hasLostQueuedMark(AppliedState held) {
+        return !hasLog() && host != null && host.hasGroups() && config.members().size() > 1
+                && held.last().equals(Generations.BOOTSTRAP)
+                && held.confState().voters().size() > 1;
+    }
+
+    /*
+     * A member takes a snapshot only of entries that its log has stored. So a later one shows that the log has gone back. A leader's
+     * snapshot shows nothing of the kind: the member may have crashed before it wrote the log's mark, and has not acknowledged it then.
+     */
+    private Optional<StartPlan> maybeWaitForLog(AppliedState held) throws IOException {
+        List<EntryId> later = new ArrayList<>();
+        for (Listed file : store.list(config.group())) {
+            if (!Generations.isEmptyStart(file.id()) && LogMatching.mayFollow(log, file.id())) {
+                later.add(file.id());
+            }
+        }
+        if (later.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<SnapshotFile> newest = store.newest(config.group(), later::contains);
+        if (newest.isPresent() && (store.isOwn(newest.get()) || !hasLog())) {
+            var stream = new StreamSnapshot(store, newest.get());
+            checkGeneration(stream.at());
+            boolean isHarmless = working == null && held.index() == 0;
+            return Optional.of(beyondLog("the snapshot " + newest.get().path() + " has entry",
+                    stream.at(), isHarmless ? stream.at() : held, () -> {
+                        loader.leave();
+                        if (isHarmless) {
+                            stream.restoreInto(machine); // For an export or a recovery.
+                        }
+                    }));
+        }
+        refuseIfOnlyCorruptOneIsLater(later);
+        return Optional.empty();
+    }
+
+    /* The writer of a corrupt file is unknown. Peers would reveal an outdated log, but an only voter has none. */
+    private void refuseIfOnlyCorruptOneIsLater(List<EntryId> later) throws IOException {
+        for (Listed file : store.list(config.group())) {
+            if (file.isBroken() && later.contains(file.id()) && host != null
+                    && OnlyVoter.isByLog(host.memberId(), log)) {
+                throw new IOException("group " + config.group() + ": the corrupt snapshot "
+                        + file.path() + " has entry " + file.id() + ", which the log lacks."
+                        + " The log may be an older copy, and the group has no other voter. If you have a newer WAL,"
+                        + " put it back. To continue without the later writes, move that snapshot away");
+            }
+        }
+    }
+
+    private Optional<ReceivedSnapshot> findSnapshot() throws IOException {
+        Optional<ReceivedFiles> files = transfers == null || mark.index() == 0
+                ? Optional.empty()
+                : transfers.find(mark);
+        if (files.isPresent()) {
+            return Optional.of(files.get());
+        }
+        return store
+                .newest(config.group(), id -> id.index() >= mark.index()
+                        && unmatched.stream().noneMatch(file -> file.id().equals(id)))
+                .map(file -> new StreamSnapshot(store, file));
+    }
+
+    private StartPlan fromSnapshot(ReceivedSnapshot snapshot) throws IOException {
+        checkGeneration(snapshot.at());
+        StartPlan plan = StartPlan.resume(snapshot.at(), () -> loader.restore(snapshot));
+        boolean isFromLeader = !(snapshot instanceof StreamSnapshot stream
+                && store.isOwn(stream.file()));
+        return isFromLeader || hasUsedState() ? plan : unlessDataIsAtRisk(plan);
+    }
+
+    private StartPlan fromLogAlone(AppliedState held) throws IOException {
+        checkGeneration(held);
+        if (Generations.isEmptyStart(mark)) {
+            var first = new AppliedState(mark, log.mark().confState());
+            StartPlan plan = StartPlan.resume(first, () -> loader.begin(first));
+            return hasUsedState() ? plan : unlessDataIsAtRisk(plan);
+        }
+        if (mark.index() > 0) {
+            return waiting(held, held,
+                    "the log starts after entry " + mark + ", but " + describeMissing(held), "",
+                    loader::leave);
+        }
+        if (config.start() == GroupStart.NEW && !hasLog()) {
+            var first = new AppliedState(Generations.BOOTSTRAP, ConfState.ofVoters(
+                    config.members().stream().map(Member::id).distinct().sorted().toList()));
+            return unlessDataIsAtRisk(StartPlan.found(first, () -> loader.begin(first)));
+        }
+        StartPlan join = StartPlan.resume(held, () -> loader.begin(held));
+        // A founder that waits learns the term of its peers, and then looks like a member that joins.
+        return config.start() == GroupStart.NEW && config.members().size() > 1
+                ? unlessDataIsAtRisk(join)
+                : join;
+    }
+
+    private boolean hasLog() {
+        return mark.index() > 0 || !log.hardState().isEmpty();
+    }
+
+    /** Whether an earlier start with this log has passed the check of the application's data. */
+    private boolean hasUsedState() throws IOException {
+        return Generations.isPastStart(new EntryId(mark.term(), lastIndex))
+                || (working != null && working.saves().exist());
+    }
+
+    private StartPlan unlessDataIsAtRisk(StartPlan plan) throws IOException {
+        Optional<String> advice = working == null
+                ? Optional.empty()
+                : working.obstacleToFirstLoad(host != null && host.isDeclaredNew());
+        return advice.map(what -> waiting(AppliedState.NONE, AppliedState.NONE,
+                "the group has not run on this host, as far as its log shows, and starting it would replace the data of"
+                        + " its DirectoryState",
+                what, loader::leave)).orElse(plan);
+    }
+
+    private StartPlan beyondLog(String what, AppliedState found, AppliedState held,
+            StartPlan.Loading loading) {
+        return waiting(held, found, what + " " + found.last() + ", but the log "
+                + (found.index() > lastIndex ? "ends at index " + lastIndex : "has another entry there")
+                + ": the log and the state do not match. One of them may be an older copy", "",
+                loading);
+    }
+
+    private StartPlan waiting(AppliedState held, AppliedState found, String flaw, String advice,
+            StartPlan.Loading loading) {
+        return new StartPlan(StartPlan.Step.WAIT, held, found,
+                "group " + config.group() + ": " + flaw, advice, loading);
+    }
+
+    private String describeMissing(AppliedState held) throws IOException {
+        String missing = working != null
+                ? "there is no saved state in " + working.saves().root()
+                : "the state machine has only applied entries up to " + held.last()
+                        + ", and there is no intact snapshot file in " + store.directory();
+        return missing + " that contains the missing entries"
+                + (store.broken().isEmpty()
+                        ? ""
+                        : "; these snapshot files were set aside as corrupt: " + store.broken());
+    }
+
+    private void checkGeneration(AppliedState held) throws IOException {
+        long term = log.hardState().term();
+        int range = Generations.range(held.last().term());
+        // A member that has lost all may have moved on from the beginning of a group: see Fence.
+        boolean hasMovedOn = Generations.isEmptyStart(mark) && held.last().equals(mark);
+        boolean isSuperseded = Generations.supersedes(term, new EntryId(mark.term(), lastIndex));
+        if (held.index() > 0 && !hasMovedOn && !isSuperseded && range < Generations.range(term)) {
+            throw new IOException("group " + config.group()
+                    + " was re-created or recovered, but its state machine still holds the state of an earlier"
+                    + " group with this number. The log is from "
+                    + Generations.describe(Generations.range(term)) + ", and the state is from "
+                    + Generations.describe(range)
+                    + ". The generation increases with each re-creation or recovery. To continue, move that state"
+                    + " away, and start the group with an empty state machine");
+        }
+    }
+}
