@@ -9,7 +9,10 @@ public interface GroupProblem {
     String STOPPED = "stopped";
     /** The group has removed this member. */
     String REMOVED = "removed";
-    /** This member joins, and has not received a snapshot yet. Or it is a founder whose member list differs from its leader's. */
+    /**
+     * This member joins, and has not received a snapshot yet. Or it is a founder whose member list differs from its leader's, or that keeps
+     * the {@linkplain DirectoryState#hasData data of its state}.
+     */
     String NO_STATE = "no-state";
     /** This member knows no leader. */
     String NO_LEADER = "no-leader";

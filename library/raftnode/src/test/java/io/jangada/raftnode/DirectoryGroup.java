@@ -168,12 +168,16 @@ final class DirectoryGroup implements AutoCloseable {
         }
 
         void crashAndStart(Tear tear) throws IOException {
+            crash(tear);
+            open().start();
+        }
+
+        void crash(Tear tear) {
             memory().crash();
             host().network().close();
             result(host().stop(1));
             loops.runFor(Duration.ofMillis(1));
             memory().restart(tear);
-            open().start();
         }
 
         /** For a stopped member with a disk in memory. */

@@ -36,6 +36,7 @@ final class LineFile implements DirectoryState<Integer> {
     boolean isComparable;
     /** If false, {@link #hasData} acts as the default does. */
     boolean tellsOfData = true;
+    boolean countsEmptyFile;
 
     LineFile(Path file) {
         this.file = file;
@@ -104,7 +105,10 @@ final class LineFile implements DirectoryState<Integer> {
 
     @Override
     public boolean hasData() throws Exception {
-        return tellsOfData ? !lines().isEmpty() : DirectoryState.super.hasData();
+        if (!tellsOfData) {
+            return DirectoryState.super.hasData();
+        }
+        return countsEmptyFile ? Files.exists(file) : !lines().isEmpty();
     }
 
     @Override

@@ -166,7 +166,7 @@ public final class RunningNode<R> {
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
         var check = new StartCheck(config, host.writer.stored(id), host.snapshots, guarded, working,
                 sets, new StartCheck.Host(memberId, host.lifeCycle().isDeclaredNew(id),
-                        host.writer.hasGroups()));
+                        host.writer.hasGroups(), () -> host.lossScope.coversBeginning(id)));
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);

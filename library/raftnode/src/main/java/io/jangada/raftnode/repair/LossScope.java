@@ -156,7 +156,8 @@ public final class LossScope {
         return file.has(group) && !coversBeginning(group);
     }
 
-    private boolean coversBeginning(long group) {
+    /** Whether this host has ever lost data, and nothing proves that {@code group} was not among it. */
+    public boolean coversBeginning(long group) {
         return (lastLoss != Found.NEVER || volumes.differ()) && !newGroups.contains(group);
     }
 

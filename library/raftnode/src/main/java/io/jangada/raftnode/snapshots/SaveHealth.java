@@ -191,11 +191,22 @@ final class SaveHealth {
                         .map(GroupProblem::explanation).findFirst();
     }
 
+    /** Throws if no snapshot may replace the application's data. Any thread. */
+    void checkReplaceable() throws IOException {
+        Optional<WorkingState.Hold> hold = working.hold();
+        if (hold.isPresent() && !hold.get().yieldsToLeader().getAsBoolean()) {
+            throw new IOException(hold.get().reason());
+        }
+    }
+
     List<GroupProblem> problems() {
         List<GroupProblem> problems = new ArrayList<>();
         Consumer<String> saveFailed = why -> problems
                 .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
-        if (applied.index() == 0 && !saves.reachesLog(0)) {
+        Optional<WorkingState.Hold> hold = working.hold();
+        if (hold.isPresent()) {
+            problems.add(new MemberDetails.Problem(GroupProblem.NO_STATE, hold.get().reason()));
+        } else if (applied.index() == 0 && !saves.reachesLog(0)) {
             saveFailed.accept("the last saved state is missing from " + saves.root()
                     + ". The member waits for a snapshot from a leader, and does not touch the working files of"
                     + " your DirectoryState until then. If there is no leader, put the saved state back, or use"

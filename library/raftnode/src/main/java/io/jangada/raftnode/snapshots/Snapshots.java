@@ -486,6 +486,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
      *     made from it beside the current one; the received part is then deleted
      */
     public SnapshotSink receive(SnapshotOffer offer) throws IOException {
+        if (health != null) {
+            health.checkReplaceable();
+        }
         try {
             agreement.offered(offer.header().snapshot());
         } catch (IllegalArgumentException | NewerVersionException wrongProgram) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +68,10 @@ public final class StartCheck {
      *
      * @param isDeclaredNew whether the application has just called {@code declareNew}
      * @param hasGroups whether the log has other groups
+     * @param mayHaveLostIt whether this host is known to have lost data, which may include the group's log; any thread
      */
-    public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups) {}
+    public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups,
+            BooleanSupplier mayHaveLostIt) {}
 
     /**
      * @param working null unless the state is a {@code DirectoryState}
@@ -243,14 +246,26 @@ public final class StartCheck {
                 || (working != null && working.saves().exist());
     }
 
+    /*
+     * The other founders may be empty, and elect a leader. If this host has lost nothing, its data never was that group's: somebody has put
+     * an existing database under Raft. So the leader must not replace it, unless the application asks to join.
+     */
     private StartPlan unlessDataIsAtRisk(StartPlan plan) throws IOException {
-        Optional<String> advice = working == null
+        WorkingState<?> state = working;
+        Optional<String> advice = state == null
                 ? Optional.empty()
-                : working.obstacleToFirstLoad(host != null && host.isDeclaredNew());
-        return advice.map(what -> waiting(AppliedState.NONE, AppliedState.NONE,
-                "the group has not run on this host, as far as its log shows, and starting it would replace the data of"
-                        + " its DirectoryState",
-                what, loader::leave)).orElse(plan);
+                : state.obstacleToFirstLoad(host != null && host.isDeclaredNew());
+        if (state == null || advice.isEmpty()) {
+            return plan;
+        }
+        String flaw = "the log does not show that the group has run on this host, and starting it would replace the"
+                + " data of its DirectoryState";
+        BooleanSupplier yieldsToLeader = host != null && config.start() == GroupStart.NEW
+                && state.data() == WorkingState.Data.SOME ? host.mayHaveLostIt() : () -> true;
+        return waiting(AppliedState.NONE, AppliedState.NONE, flaw, advice.get(), () -> {
+            state.hold(new WorkingState.Hold(flaw + ". " + advice.get(), yieldsToLeader));
+            loader.leave();
+        });
     }
 
     private StartPlan beyondLog(String what, AppliedState found, AppliedState held,

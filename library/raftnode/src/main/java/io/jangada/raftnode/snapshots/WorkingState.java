@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,13 @@ public final class WorkingState<R> {
         NONE, SOME, UNKNOWN
     }
 
+    /**
+     * Why a member that was started to found its group has not touched the application's data.
+     *
+     * @param yieldsToLeader whether a leader's snapshot may replace the data now; any thread
+     */
+    record Hold(String reason, BooleanSupplier yieldsToLeader) {}
+
     private final DirectoryState<R> state;
     private final SavedSessions sessions = new SavedSessions();
     private DirectoryProbe.Listener listener = new DirectoryProbe.Listener() {};
@@ -41,6 +49,8 @@ public final class WorkingState<R> {
     /** Whether the last save may replace the application's data. */
     private boolean mayLoad;
     private Data dataIfUntold = Data.UNKNOWN;
+    /** Written by the thread that starts the group, and cleared by the first load. Read by any thread. */
+    private volatile @Nullable Hold hold;
     /** The names in the loaded save, if that had no bytes, and no command has followed; otherwise empty. */
     private Set<String> blankNames = Set.of();
     /** Written by the state machine's thread, read by any thread. */
@@ -75,6 +85,7 @@ public final class WorkingState<R> {
         }
         saves = next;
         mayLoad = false;
+        hold = null;
     }
 
     public Saves saves() {
@@ -110,7 +121,7 @@ public final class WorkingState<R> {
         return switch (data()) {
             case NONE -> Optional.empty();
             case SOME -> Optional.of("DirectoryState.hasData returns true. If this host has lost its"
-                    + " directory, put that back, or start the group with GroupStart.JOIN if other members run it. To begin"
+                    + " directory, put that back, or start the group with GroupStart.JOIN to take a leader's data instead. To begin"
                     + " a new group with this data, import it with DirectoryStateMachine.firstState. To begin"
                     + " any new group, move the state's own files away");
             case UNKNOWN -> isDeclaredNew
@@ -119,6 +130,15 @@ public final class WorkingState<R> {
                             + state.getClass().getName()
                             + "; it returns false if the state is only in memory");
         };
+    }
+
+    void hold(Hold next) {
+        hold = next;
+    }
+
+    /** Any thread. */
+    Optional<Hold> hold() {
+        return Optional.ofNullable(hold);
     }
 
     /** Lets {@link #recover} load the last save. */
@@ -150,6 +170,7 @@ public final class WorkingState<R> {
     /** Loads the last save. The application gets a copy of each file that it may change, because the save is the only durable state. */
     public void load() throws IOException {
         mayLoad = true;
+        hold = null;
         Path scratch = newScratch();
         try {
             saves().loadLast(scratch, state::neverChanges, copy -> {
