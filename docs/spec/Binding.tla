@@ -20,7 +20,9 @@ The guards. Without any one of them TLC refutes an invariant:
 What the model leaves out:
   - Each new disk knows of its loss, and no disk is a copy. Recovery.tla has the detection.
   - An election is one step. The receiver of a message knows the log of its sender.
-  - There are no snapshots, and no other changes of membership.
+  - A process with a loss takes the leader's log at any time. In the program it waits for its demotion, and then takes a snapshot.
+    Directories.tla has that, and what becomes of its old data.
+  - There are no other changes of membership.
   - Liveness: BindingLiveness.tla has it. Promotion.tla has the catch-up.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC

@@ -20,6 +20,7 @@ Without the last guard, TLC finds a founder that stops although its generation g
 
 What the model leaves out:
   - An election and the commit of a generation's first entry are one step. The voters do not change. Recovery.tla has the rest.
+  - A majority of the founders may begin, as if the group were declared new. Directories.tla has the wait for all of them.
   - One founder loses its disk, once, and the voters know that. LossScope.tla has what a host remembers of its losses.
     If all disks with evidence of a leader are lost, only the operator's word keeps a declaration safe.
   - A member that has stopped may restart at once, so a stop changes only the history.

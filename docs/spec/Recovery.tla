@@ -3,7 +3,7 @@
 Changes of membership, and how a member detects that it has lost data.
 
 The repair here is simpler than the program's: its promotion ends the loss, and it binds no log. The releases up to 0.5.0 logged such
-repairs. Binding.tla has the program's repair.
+repairs. Binding.tla has the program's bindings, and Directories.tla shows why its repair continues no log.
 
 A vote and an acknowledgement are promises (Raft thesis 3.6, 3.8). A member whose disk was wiped, damaged or put back to an older copy does
 not remember all of its promises. It must make no new ones before the leader has made it a learner, and then a voter again.
@@ -27,7 +27,8 @@ What the model leaves out:
     not happen. Votes and acknowledgements still count after their sender has lost its disk.
   - A member has one process, and a replaced disk never returns. This repair is not safe otherwise.
   - A peer records each new run at once. Witness.tla has the runs that are provisional.
-  - All running peers answer a member that asks. The program waits only a moment for those beyond a majority.
+  - All running peers answer a member that asks. The program waits only a moment for those beyond a majority, unless the
+    directory is new (Directories.tla) or the peer's release is too old (OlderPeers.tla).
   - An older copy is from an earlier run. The program also finds most copies from the same run, by the promises that peers remember.
   - There is one group. Groups share only the runs of their hosts, and each asks for itself. LossScope.tla has groups that move and split.
   - A change adds or takes one voter. There are no joint configurations and no snapshots, and no member begins a group alone.

@@ -16,6 +16,7 @@ The guards. Without any one of them TLC finds a recorded loss on a directory tha
 
 What the model leaves out:
   - Logs and elections. A repair is one step; Binding.tla shows that the replaced directory does not count after it.
+  - An empty directory votes once a majority has answered, as it does in a group that is declared new. Directories.tla has the longer wait.
   - There is one group, and no directory is a copy. A report and its answer are one step.
   - Each side has the other's newest report. Only the first report of a run may be late, and only for the members in Twice.
 *)

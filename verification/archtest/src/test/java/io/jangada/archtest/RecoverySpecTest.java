@@ -30,6 +30,25 @@ class RecoverySpecTest {
     private static final String MOVES = "Successors = {a,d,e}";
     private static final String SPLITS = "Successors = {a,b,c}, Splits = TRUE, Copies = TRUE, LogMax = 1, LossesMax = 2";
     private static final String GROWS = "Founders = {a}, Successors = {a,b,c}, Copies = TRUE";
+    /* Constants for Directories.tla. */
+    private static final String FOUNDED = "Start = \"founded\"";
+    private static final String TWO_LATE = FOUNDED + ", Empty = {a,b}";
+    private static final String ALL_EMPTY = "Start = \"empty\", Empty = {a,b}, Events = {\"return\"}";
+    private static final String REPLACED = "Start = \"grown\", Joiners = {d}, Leavers = {c}, Strangers = {b,d}";
+    private static final String WIPED_JOINER = REPLACED + ", Empty = {d}, TermMax = 3";
+    private static final String SOLE_FOUNDER = "Start = \"grown\", Founders = {a}, Joiners = {b,c}, Empty = {a}";
+    private static final String GROWS_AGAIN = SOLE_FOUNDER
+            + ", Empty = {a,b}, Events = {\"outsider\"}";
+    private static final String LEFTOVER = FOUNDED + ", Leftover = {a}";
+    private static final String ROLLBACK = FOUNDED + ", Events = {\"rollback\"}";
+    private static final String DECLARED = "Empty = {a}, Events = {\"declare\"}";
+    private static final String TWO_GROUPS = TWO_LATE + ", Events = {\"other group\"}";
+    private static final String TWO_COPIES = FOUNDED + ", Copied = {a,b}, Events = {\"return\"}";
+    private static final String UPGRADED = ", Zero = {\"first\"}";
+    /* Its promises. The first is for faults that must not begin a second history. */
+    private static final String ONE_HISTORY = "NothingCommittedIsLost NoLogMixesHistories NoLastCopyIsDeleted NoHistoryIsReplaced";
+    private static final String BOTH_STAY = "NoLogMixesHistories NoLastCopyIsDeleted NoHistoryIsReplaced";
+    private static final String FIRST_STAYS = "NoLogMixesHistories NoLastCopyIsDeleted TheFirstHistoryIsNotReplaced";
 
     @TempDir
     private Path work;
@@ -140,6 +159,103 @@ class RecoverySpecTest {
     void founderThatStopsForAnEarlierGenerationStopsTooEarly() throws Exception {
         assertThat(check("Founding", without(model("Founding.cfg"), "later")))
                 .contains("Invariant NoFounderStopsTooEarly is violated");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Start = \"new\"", FOUNDED + ", Empty = {a}", LEFTOVER, ROLLBACK})
+    void allVoteAfterAFoundingOrOneLoss(String constants) throws Exception {
+        assertThat(check("Directories", with(model("Directories.cfg"), constants))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', value = {TWO_LATE + ";" + ONE_HISTORY,
+        WIPED_JOINER + ";" + ONE_HISTORY, SOLE_FOUNDER + ";" + BOTH_STAY})
+    void wrongDirectoriesDoNoHarm(String constants, String promises) throws Exception {
+        assertThat(checkDirectories(constants, promises)).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', value = {"Empty = {a};" + ONE_HISTORY, DECLARED + ";" + ONE_HISTORY,
+        TWO_LATE + ", Events = {\"return\"};" + ONE_HISTORY, TWO_GROUPS + ";" + ONE_HISTORY,
+        FOUNDED + ", Founders = {a,b}, Joiners = {c}, Leavers = {b}, Empty = {c}, Events = {\"return\"};"
+                + ONE_HISTORY,
+        "Trial = {a};" + BOTH_STAY, ALL_EMPTY + ";" + BOTH_STAY, GROWS_AGAIN + ";" + FIRST_STAYS,
+        ALL_EMPTY + UPGRADED + ";" + FIRST_STAYS, GROWS_AGAIN + UPGRADED + ";" + FIRST_STAYS,
+        TWO_COPIES + "; NoLogMixesHistories"})
+    void wrongDirectoriesDoNoHarmInLargerModels(String constants, String promises)
+            throws Exception {
+        wrongDirectoriesDoNoHarm(constants, promises);
+    }
+
+    /** Each of these models is a part of one that holds with all guards. */
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', value = {"all; NothingCommittedIsLost;" + TWO_LATE,
+        "entries; NothingCommittedIsLost;" + WIPED_JOINER,
+        "join; NothingCommittedIsLost;" + WIPED_JOINER,
+        "fresh; NothingCommittedIsLost;" + WIPED_JOINER,
+        "majority; NothingCommittedIsLost;" + WIPED_JOINER,
+        "group; NothingCommittedIsLost;" + TWO_GROUPS, "once; NothingCommittedIsLost;" + DECLARED,
+        "ahead; NoLogMixesHistories;" + LEFTOVER, "nothing; NoLogMixesHistories;" + LEFTOVER,
+        "aside; NoLastCopyIsDeleted;" + SOLE_FOUNDER,
+        "nonzero; NoLastCopyIsDeleted;" + SOLE_FOUNDER + ", Zero = {\"first\",\"spare\"}",
+        "reach; NoLastCopyIsDeleted;" + LEFTOVER, "id; NoLogMixesHistories; Trial = {a}",
+        "drawn; NoLogMixesHistories; Trial = {a}", "first; NoLogMixesHistories; Trial = {a}",
+        "keep; NoHistoryIsReplaced; Trial = {a}, " + FOUNDED,
+        "former; NoLogMixesHistories;" + GROWS_AGAIN + UPGRADED,
+        "trust; TheFirstHistoryIsNotReplaced;" + ALL_EMPTY + UPGRADED})
+    void directoriesNeedEachGuard(String guard, String broken, String constants) throws Exception {
+        assertThat(check("Directories", without(directories(constants, broken), guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', value = {"commit; Start = \"new\"", "quorum;" + ROLLBACK})
+    void idThatIsEnforcedTooEagerlyHaltsTheGroup(String guard, String constants) throws Exception {
+        assertThat(check("Directories", without(with(model("Directories.cfg"), constants), guard)))
+                .contains("Temporal properties were violated");
+    }
+
+    /** Both limits take two wrong directories. */
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', value = {"NoLastCopyIsDeleted;" + TWO_COPIES,
+        "NothingCommittedIsLost;" + REPLACED + ", Empty = {a,b}"})
+    void olderCopiesAndLateStrangersCanLoseWrites(String broken, String constants)
+            throws Exception {
+        assertThat(checkDirectories(constants, broken))
+                .contains("Invariant " + broken + " is violated");
+    }
+
+    @Test
+    void joinerVotesWithoutTheAnswerOfEachVoter() throws Exception {
+        assertThat(checkDirectories(FOUNDED + ", Joiners = {d}, Leavers = {c}", "JoinersWaitForAll"))
+                .contains("Invariant JoinersWaitForAll is violated");
+    }
+
+    private String checkDirectories(String constants, String invariants) throws Exception {
+        return check("Directories", directories(constants, invariants));
+    }
+
+    private static String directories(String constants, String invariants) throws IOException {
+        return with(model("Directories.cfg"), constants).replace("PROPERTY AllVoteInTheEnd", "")
+                .replaceFirst("INVARIANTS .*", "INVARIANTS " + invariants);
+    }
+
+    @Test
+    void peerThatIsTooOldStillRevealsALoss() throws Exception {
+        assertThat(check("OlderPeers", model("OlderPeers.cfg"))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource({"wait, NoVotingBeginsBesideAWitness", "stop, AWrongOnlyVoterStops",
+        "excuse, ATrueDirectoryHasNoLoss"})
+    void peersThatAreTooOldNeedEachGuard(String guard, String broken) throws Exception {
+        assertThat(check("OlderPeers", without(model("OlderPeers.cfg"), guard)))
+                .contains(broken + " is violated");
     }
 
     @Test
