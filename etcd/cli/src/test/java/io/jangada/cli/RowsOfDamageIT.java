@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
@@ -110,13 +111,16 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/db", alone));
     }
 
-    /** The learner may have become a voter since the state's last flush, so the member waits. Its state can still found a new cluster. */
+    /** Once the operator has given up the log, the member waits for its learner. Its state can still found a new cluster. */
     @Row("the log and the state do not match")
     void missingLogOfTheOnlyVoter(Scene scene) throws Exception {
         Host host = scene.cluster(1).getFirst();
         host.put("key", "kept");
         host.announce(scene.host("m2"), "--learner");
-        String before = scene.doctorServer(without("member/wal", host)).output();
+        scene.assertRefused(without("member/wal", host));
+        assertThat(host.refusal()).contains("delete the files *.marker");
+        delete(host, name -> name.endsWith(".marker"), "member/db", "member/snap");
+        String before = scene.doctorServer(host).output();
         assertThat(before).containsPattern("warning +data +the log and the state do not match");
         scene.shows(before);
         scene.assertSays(before);
@@ -176,11 +180,10 @@ class RowsOfDamageIT {
     void missingDataDirectoryBesideItsLog(Scene scene) throws Exception {
         Host host = scene.host("m1").set("--wal-dir=" + scene.folder().resolve("log")).serve();
 
-        String report = scene.doctorServer(host.wipe()).output();
+        scene.assertRefused(host.wipe());
 
-        assertThat(report).containsPattern("warning +data .* has a log, but .* has no member");
-        scene.shows(report);
-        scene.assertSays(report);
+        assertThat(scene.doctorServer(host.set("--initial-cluster-state=existing")).output())
+                .containsPattern("warning +data .* has a log, but .* has no member");
     }
 
     /** A kill leaves the writes in the log alone. */
@@ -227,8 +230,9 @@ class RowsOfDamageIT {
         scene.assertRefused(host);
         assertThat(Scene.run("snapshot", "save", "--data-dir=" + host.path(""),
                 scene.folder().resolve("snapshot").toString()).output())
-                .contains("different histories");
-        assertThat(host.set("--force-new-cluster=true").refusal()).contains("different histories");
+                .contains("do not belong together");
+        assertThat(host.set("--force-new-cluster=true").refusal())
+                .contains("do not belong together");
 
         Files.move(own, without("member/wal", host).path("member/wal"));
         assertThat(host.set("--force-new-cluster=false").serve().run("get", "", "--prefix"))
@@ -243,8 +247,8 @@ class RowsOfDamageIT {
         assertThat(scene.doctorServer(host).output()).containsPattern("ok +data");
         Path snapshot = host.serve().save();
 
-        scene.assertRefused(without("member/db", host));
-        scene.assertRefused(without("member/db", host.restore(snapshot)));
+        scene.assertRefused(withoutState(host));
+        scene.assertRefused(withoutState(host.restore(snapshot)));
     }
 
     /** The second voter cannot elect a leader without this member. */
@@ -253,9 +257,8 @@ class RowsOfDamageIT {
         Host founder = scene.cluster(1).getFirst();
         founder.restore(founder.save()).serve().add(scene.host("m2"));
         founder.close();
-        Folders.delete(founder.path("member/snap"));
 
-        scene.assertRefused(without("member/db", founder));
+        scene.assertRefused(withoutState(founder));
     }
 
     /** The outdated state lists one member, but the log knows of a second one. */
@@ -289,6 +292,26 @@ class RowsOfDamageIT {
         assertThat(scene.doctorServer(founder).output())
                 .as("after a start that took the member for the only voter")
                 .containsPattern("warning +data");
+    }
+
+    /** The markers stay, so the volumes are the right ones. */
+    private static Host withoutState(Host host) throws IOException {
+        host.close();
+        delete(host, name -> !name.endsWith(".marker"), "member/db", "member/snap");
+        return host;
+    }
+
+    private static void delete(Host host, Predicate<String> names, String... directories)
+            throws IOException {
+        for (String directory : directories) {
+            try (Stream<Path> files = Files.list(host.path(directory))) {
+                for (Path file : files.toList()) {
+                    if (names.test(String.valueOf(file.getFileName()))) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        }
     }
 
     private static void assertHasNothingToRescue(Scene scene, MemberProcess member)

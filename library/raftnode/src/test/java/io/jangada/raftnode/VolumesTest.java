@@ -18,11 +18,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members whose volumes are missing, late, or from another start. */
+@Tag("slow")
 class VolumesTest {
     private static final long[] ALL = {1, 2, 3};
 
@@ -247,15 +249,56 @@ class VolumesTest {
         MemoryDisk whole = disk(1).copy();
         mount(1, Volume.LOG, new MemoryDisk());
 
-        assertThatIOException().isThrownBy(() -> start(1, 1))
-                .withMessageContaining("its log is gone");
-        stop(1);
-        assertThatIOException().isThrownBy(() -> start(1, 1))
-                .withMessageContaining("do not belong together");
+        for (int boot = 0; boot < 2; boot++) {
+            assertThatIOException().isThrownBy(() -> start(1, 1))
+                    .withMessageContaining("its log is gone");
+            stop(1);
+        }
 
         mount(1, Volume.LOG, whole);
         start(1, 1);
         hosts.awaitLines(1, 1, "early", "late");
+    }
+
+    @Test
+    void repairAtTheFirstStartAfterAnUpgradeMakesTheLateLogForeign() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(3, 1, "kept");
+        hosts.cluster.result(hosts.node(3, 1).takeSnapshot());
+        stop(3);
+        deleteMarkers(3);
+        MemoryDisk hidden = disk(3).copy();
+        mount(3, Volume.LOG, new MemoryDisk());
+        start(3, ALL);
+        hosts.awaitVote(3, 1);
+        stop(3);
+
+        mount(3, Volume.LOG, hidden);
+
+        assertThat(mismatch(disk(3))).isPresent();
+    }
+
+    @Test
+    void crashAtAnyWriteOfARepairLeadsToTheLeadersState() throws IOException {
+        boolean hasCrashed = true;
+        hosts.begin(1, ALL);
+        hosts.write(1, 1, "kept");
+        for (long operation = 1; hasCrashed; operation++) {
+            stop(3);
+            mount(3, Volume.HOST, new MemoryDisk());
+            start(3, ALL);
+            disk(3).crashAt(disk(3).operations() + operation);
+            hosts.cluster.await(() -> disk(3).isCrashed() || hosts.node(3, 1).status().votes(),
+                    "a crash or the repair");
+            hasCrashed = disk(3).isCrashed();
+            hosts.crash(3);
+
+            start(3, ALL);
+
+            hosts.awaitVote(3, 1);
+            hosts.awaitLines(3, 1, "kept");
+            assertThat(mismatch(disk(3))).isEmpty();
+        }
     }
 
     @Test

@@ -152,8 +152,8 @@ public final class OpenHost {
     private volatile boolean isClosingFiles;
 
     private OpenHost(HostSettings from, HostNetwork transport, EventLoop nodeLoop,
-            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record, long nonce,
-            boolean logIsLost) throws IOException {
+            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record, boolean logIsLost)
+            throws IOException {
         settings = from;
         this.transport = transport;
         this.nodeLoop = nodeLoop;
@@ -161,6 +161,7 @@ public final class OpenHost {
         this.record = record;
         long memberId = from.memberId();
         Network network = transport.network();
+        long nonce = from.random().nextLong();
         memberFile = new MemberFile(record, from.identity(), nonce, walLoop, nodeLoop,
                 this::fail);
         Run run = memberFile.saved().run();
@@ -228,10 +229,9 @@ public final class OpenHost {
             JarCheck.requireNetty(); // Before the disk changes, and before any thread starts.
         }
         WalIdentity identity = from.identity();
-        long nonce = from.random().nextLong();
         Volumes volumes = from.volumes();
         boolean hadLog = volumes.haveHadLog();
-        volumes.check(from.wal(), nonce);
+        volumes.check(from.wal());
         Wal wal = new WalOpener(from.disk(), from.walDirectory(), from.wal(), identity,
                 from.loops().background()).open(from.damagedLog(), from.peersDirectory());
         HostNetwork transport = null;
@@ -239,7 +239,6 @@ public final class OpenHost {
         List<EventLoop> loops = List.of();
         boolean opened = false;
         try {
-            volumes.maybeMark(nonce);
             SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
                     identity, SNAPSHOTS_RETAINED);
             record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
@@ -253,7 +252,7 @@ public final class OpenHost {
             EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
             loops = List.of(walLoop, nodeLoop);
             OpenHost host = new OpenHost(from, transport, nodeLoop, walLoop, wal, snapshots,
-                    record, nonce, hadLog && wal.isNew());
+                    record, hadLog && wal.isNew());
             loops = host.loops();
             made.set(host);
             host.lifeCycle.open(wal);

@@ -4,7 +4,6 @@ package io.jangada.raftnode.repair;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -20,10 +19,6 @@ public record MarkerFiles(Disk disk, Path directory) {
     /** Whether {@code name} is the name of such a file. */
     public static boolean isMarker(String name) {
         return name.matches("[0-9a-f]{16}\\.marker(\\.new)?");
-    }
-
-    static String markerOf(long random) {
-        return HexFormat.of().toHexDigits(random);
     }
 
     List<String> committed() throws IOException {

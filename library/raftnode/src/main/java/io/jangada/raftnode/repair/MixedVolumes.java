@@ -35,9 +35,11 @@ public final class MixedVolumes {
     /* Written under the lock, read by any thread. */
     private volatile boolean differ;
     private volatile boolean haveMixedLogs;
+    /** Whether the directories wait for their first marker. Guarded by the lock. */
+    private boolean isMarkerDue;
 
     /**
-     * Reads the markers. Blocks.
+     * Compares the markers, and marks directories that have none. Blocks.
      *
      * @param random becomes the new marker
      * @param stored the groups in this host's log
@@ -48,6 +50,13 @@ public final class MixedVolumes {
         this.random = random;
         this.file = file;
         this.stored = stored;
+        // The first start after an upgrade may lack the log's volume. Then the other directories stay unmarked, as that volume is.
+        isMarkerDue = volumes.areUnmarked()
+                && new LossMark(volumes.disk(), volumes.walDirectory()).isSet()
+                && stored.get().stream().noneMatch(LossScope::hasEntries);
+        if (!isMarkerDue) {
+            volumes.maybeMark(random);
+        }
         Optional<String> mismatch = volumes.mismatch();
         differ = mismatch.isPresent();
         mismatch.ifPresent(why -> LOGGER.log(Level.ERROR,
@@ -81,11 +90,15 @@ public final class MixedVolumes {
     }
 
     /**
-     * Gives up the missing volumes, if the markers differ. Call this before a repair or a new group changes a file. Blocks; not for the loops.
+     * Gives up the missing volumes, if there are any. Call this before a repair or a new group changes a file. Blocks; not for the loops.
      *
      * @throws IOException if the disk fails or is full; the call may be repeated
      */
     public synchronized void tie() throws IOException {
+        if (isMarkerDue) {
+            volumes.maybeMark(random);
+            isMarkerDue = false;
+        }
         if (!differ) {
             return;
         }

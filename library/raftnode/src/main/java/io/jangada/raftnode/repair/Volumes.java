@@ -16,6 +16,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -84,15 +85,18 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
 
     /** Whether the member has had a log. The marker follows the log, and so do the files that a release without markers leaves. */
     public boolean haveHadLog() throws IOException {
-        return !committed().isEmpty() || hasRecord() || !disk.list(peersDirectory()).isEmpty()
+        return !areUnmarked() || disk.exists(walDirectory.resolve(MemberRecord.FILE))
+                || !disk.list(peersDirectory()).isEmpty()
                 || disk.list(snapshotDirectory).stream().anyMatch(name -> name.endsWith(".snap"));
     }
 
     /** Whether the address files or the log show a group without another voter. Either may be missing. Changes nothing. */
     public boolean showOnlyVoter(WalConfig config) throws IOException {
-        if (AddressFile.anyOfOnlyVoter(disk, peersDirectory())) {
-            return true;
-        }
+        // The log comes first, because it tells if it is another member's.
+        return logShowsOnlyVoter(config) || AddressFile.anyOfOnlyVoter(disk, peersDirectory());
+    }
+
+    private boolean logShowsOnlyVoter(WalConfig config) throws IOException {
         try {
             for (StoredGroup log : Wal.readLazily(disk, walDirectory, config, identity)) {
                 if (log.mark().confState().voters().contains(identity.memberId())
@@ -106,34 +110,25 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
         }
     }
 
-    /**
-     * Refuses an only voter, or records that the log is lost. Call this before the log opens: a new log would hide the loss.
-     *
-     * @param random becomes the marker, if one is needed
-     */
-    public void check(WalConfig config, long random) throws IOException {
+    /** Refuses an only voter, or records that the log is lost. Call this before the log opens: a new log would hide the loss. */
+    public void check(WalConfig config) throws IOException {
         Optional<String> mismatch = mismatch();
         if (mismatch.isPresent() && showOnlyVoter(config)) {
             throw new IOException(mismatch.get() + ". This member is the only voter of a group, so no other"
                     + " member could repair it. Nothing was changed. " + ADVICE);
         }
-        if (lostLog().isEmpty()) {
-            return;
-        }
-        disk.createDirectories(walDirectory);
-        new LossMark(disk, walDirectory).set();
-        // The first start after an upgrade may lack the log's volume. Then the other directories must stay unmarked, as that volume is.
-        if (committed().isEmpty() && !hasRecord()) {
-            mark(List.of(new MarkerFiles(disk, walDirectory)), MarkerFiles.markerOf(random));
+        if (lostLog().isPresent()) {
+            disk.createDirectories(walDirectory);
+            new LossMark(disk, walDirectory).set();
         }
     }
 
-    /**
-     * Marks directories without a marker, or finishes that. Call this once the log exists.
-     *
-     * @param random becomes the marker, if one is needed
-     */
-    public void maybeMark(long random) throws IOException {
+    boolean areUnmarked() throws IOException {
+        return committed().isEmpty();
+    }
+
+    /** Gives directories without a marker the marker {@code random}, or finishes an earlier attempt. The log must exist. */
+    void maybeMark(long random) throws IOException {
         if (mismatch().isPresent()) {
             return;
         }
@@ -142,7 +137,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
             if (markers.isEmpty()) {
                 replaceMarker(random);
             } else {
-                commit(all(), markers.first());
+                commit(markers.first());
             }
         } catch (DiskFullException noRoom) { // A member must be able to start on a full disk.
             LOGGER.log(Level.WARNING,
@@ -153,18 +148,15 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
 
     /** Gives all directories the marker {@code random}, in place of any other. */
     public void replaceMarker(long random) throws IOException {
-        mark(all(), MarkerFiles.markerOf(random));
-    }
-
-    private static void mark(List<MarkerFiles> directories, String marker) throws IOException {
-        for (MarkerFiles one : directories) {
+        String marker = HexFormat.of().toHexDigits(random);
+        for (MarkerFiles one : all()) {
             one.prepare(marker);
         }
-        commit(directories, marker);
+        commit(marker);
     }
 
-    private static void commit(List<MarkerFiles> directories, String marker) throws IOException {
-        for (MarkerFiles one : directories) {
+    private void commit(String marker) throws IOException {
+        for (MarkerFiles one : all()) {
             one.commit(marker);
         }
     }
@@ -180,10 +172,6 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     private List<MarkerFiles> all() {
         return Stream.concat(Stream.of(walDirectory, snapshotDirectory), stateDirectories.stream())
                 .map(directory -> new MarkerFiles(disk, directory)).toList();
-    }
-
-    private boolean hasRecord() throws IOException {
-        return disk.exists(walDirectory.resolve(MemberRecord.FILE));
     }
 
     private Path peersDirectory() {

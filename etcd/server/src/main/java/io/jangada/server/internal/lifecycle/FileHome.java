@@ -15,8 +15,6 @@ import io.jangada.network.tcp.TcpNetwork;
 import io.jangada.network.tcp.TcpOptions;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.server.StartException;
-import io.jangada.server.config.Bootstrap;
-import io.jangada.server.config.InitialClusterState;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.apply.Applier;
@@ -24,7 +22,6 @@ import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.PeerUrlsFile;
 import io.jangada.server.internal.datadir.Quarantine;
 import io.jangada.server.internal.datadir.RebuildSteps;
-import io.jangada.server.internal.datadir.StoredMember;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.ports.Descriptors;
 import io.jangada.server.internal.ports.OriginKeeper;
@@ -37,7 +34,6 @@ import io.jangada.server.internal.restore.ForcedCluster;
 import io.jangada.server.internal.sizes.Sizes;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
-import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -82,21 +78,9 @@ final class FileHome implements MemberHome {
         directory = config.dataDir().resolve("member");
         inquiry = new PeerInquiry(peerKeys, TcpLimits.DEFAULTS, workers.peerRuntime());
         EtcdImport.run(config);
-        refuseLogWithoutMember(config);
+        StateRepair.requireVolumesOfNewMember(config);
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
         data = DataDirectory.open(config.dataDir(), new FirstStart(config, inquiry));
-    }
-
-    /* The data directory's volume may be missing. This check comes before a first start writes an identity there. */
-    private static void refuseLogWithoutMember(ServerConfig config)
-            throws StartException, IOException {
-        if (config.initialClusterState() == InitialClusterState.NEW
-                && config.bootstrap() instanceof Bootstrap.InitialCluster
-                && SegmentNames.hasSegment(new FileDisk(), config.walDir())
-                && DataDirectory.isEmpty(config.dataDir())) {
-            StateRepair.requireVolumes(
-                    StoredMember.host(config, DataDirectory.Identity.of(config)));
-        }
     }
 
     @Override

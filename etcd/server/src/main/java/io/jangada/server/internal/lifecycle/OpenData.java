@@ -76,7 +76,7 @@ final class OpenData {
             return;
         }
         StoppedHost files = StoredMember.host(home.disk(), config, identity);
-        StateRepair.requireVolumes(files);
+        StateRepair.requireVolumes(files, identity);
         files.lostLog().ifPresent(why -> LOGGER.error("the WAL is missing reason=\"{}\" hint=\"{}\"",
                 why, "a leader will repair this member. If the other members cannot elect one, stop this member,"
                         + " and put its whole WAL directory back"));

@@ -41,6 +41,7 @@ public record StartRehearsal(ServerConfig config) {
                 EtcdImport.check(config);
                 return List.of();
             }
+            StateRepair.requireVolumesOfNewMember(config);
             if (!DataDirectory.hasMember(config.dataDir())
                     && SegmentNames.hasSegment(new FileDisk(), config.walDir())) {
                 return List.of(StateRepair.MISMATCH + config.walDir() + " has a log, but "

@@ -12,6 +12,9 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.internal.StoppedHost;
 import io.jangada.server.StartException;
+import io.jangada.server.config.Bootstrap;
+import io.jangada.server.config.InitialClusterState;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.admission.Restrictions;
 import io.jangada.server.internal.apply.Members;
 import io.jangada.server.internal.apply.UnknownVersionException;
@@ -19,7 +22,10 @@ import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.Quarantine;
 import io.jangada.server.internal.datadir.Quarantine.Step;
 import io.jangada.server.internal.datadir.RebuildSteps;
+import io.jangada.server.internal.datadir.StoredMember;
 import io.jangada.wal.WalCorruptException;
+import io.jangada.wal.disk.FileDisk;
+import io.jangada.wal.internal.SegmentNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -145,14 +151,33 @@ final class StateRepair {
     }
 
     /**
-     * Throws if the only voter has {@linkplain #lostVolume lost a volume}. Changes nothing. If it has only lost its log, and has a learner, it
-     * may start and wait: its state can then found a new cluster.
+     * Throws if the only voter has {@linkplain #lostVolume lost a volume}. Changes nothing. If it has a learner and no foreign marker, it
+     * may wait without its log: its state can then found a new cluster.
      */
-    static void requireVolumes(StoppedHost files) throws StartException, IOException {
+    static void requireVolumes(StoppedHost files, DataDirectory.Identity identity)
+            throws StartException, IOException {
         Optional<String> lost = lostVolume(files);
-        if (lost.isPresent() && files.hasNobodyToRepairIt()
-                && (files.foreignVolume().isPresent() || !files.hadOthers(DataDirectory.GROUP))) {
+        if (lost.isEmpty()) {
+            return;
+        }
+        boolean hasLostOnlyLog = files.lostLog().isPresent()
+                && !files.hadOthers(DataDirectory.GROUP);
+        boolean isIrreparable = hasLostOnlyLog
+                ? isAlone(identity.peerUrls()) || files.hasNobodyToRepairIt()
+                : files.foreignVolume().isPresent() && files.hasNobodyToRepairIt();
+        if (isIrreparable) {
             throw irreparableMismatch(lost.get());
+        }
+    }
+
+    /** The same for a log beside an empty data directory, before a first start writes an identity there. */
+    static void requireVolumesOfNewMember(ServerConfig config) throws StartException, IOException {
+        if (config.initialClusterState() == InitialClusterState.NEW
+                && config.bootstrap() instanceof Bootstrap.InitialCluster
+                && SegmentNames.hasSegment(new FileDisk(), config.walDir())
+                && DataDirectory.isEmpty(config.dataDir())) {
+            DataDirectory.Identity identity = DataDirectory.Identity.of(config);
+            requireVolumes(StoredMember.host(config, identity), identity);
         }
     }
 

@@ -84,7 +84,7 @@ final class StoredData {
             Optional<String> lostVolume = StateRepair.lostVolume(host);
             if (lostVolume.isPresent()) {
                 if (quarantine.step() == Step.NONE) {
-                    StateRepair.requireVolumes(host);
+                    StateRepair.requireVolumes(host, identity);
                 }
                 boolean _ = host.hasLog(DataDirectory.GROUP);
                 losses.add(StateRepair.MISMATCH + lostVolume.get());
