@@ -28,7 +28,8 @@ final class DetailGauges implements RaftObserver {
             GroupProblem.LOST_DATA, GroupProblem.DISK_FULL, GroupProblem.DISK_HANGS,
             GroupProblem.LOG_UNREADABLE, GroupProblem.DISK_LOW, GroupProblem.SAVE_FAILED,
             GroupProblem.OUTNUMBERED, GroupProblem.NO_PROGRESS, GroupProblem.OLDER_PEER,
-            GroupProblem.APPLY_HANGS, GroupProblem.APPLY_BLOCKED, GroupProblem.MEMBERS_DIFFER);
+            GroupProblem.APPLY_HANGS, GroupProblem.APPLY_BLOCKED, GroupProblem.MEMBERS_DIFFER,
+            GroupProblem.FOUNDER_MISSING);
 
     private final MeterRegistry registry;
     private final Tags tags;

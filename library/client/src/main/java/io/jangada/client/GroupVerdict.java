@@ -35,7 +35,7 @@ final class GroupVerdict {
     /** With these problems, a member acknowledges no new commands. */
     private static final Set<String> DISABLING = Set.of(GroupProblem.FAILED, GroupProblem.STOPPED,
             GroupProblem.REMOVED, GroupProblem.NO_STATE, GroupProblem.LOST_DATA,
-            GroupProblem.DISK_FULL, GroupProblem.DISK_HANGS);
+            GroupProblem.FOUNDER_MISSING, GroupProblem.DISK_FULL, GroupProblem.DISK_HANGS);
 
     /**
      * How the hosts have answered, by member ID. All other hosts are unreachable.

@@ -20,6 +20,8 @@ public interface GroupProblem {
     String NO_PROGRESS = "no-progress";
     /** This founder has no entries, and waits because at least half of the founders run another generation of the group. */
     String OUTNUMBERED = "outnumbered";
+    /** This member's directory is new, and some voter has never answered it. It does not vote meanwhile: see {@link RaftHost#declareNew}. */
+    String FOUNDER_MISSING = "founder-missing";
     /** This member has lost data, or a peer claims that. It does not vote meanwhile. */
     String LOST_DATA = "lost-data";
     /** This member refuses commands, because its disk or those of too many others are full. */

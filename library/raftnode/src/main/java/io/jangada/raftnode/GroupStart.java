@@ -8,7 +8,7 @@ package io.jangada.raftnode;
 public enum GroupStart {
     /**
      * The member begins the group together with the other initial members. All of them have the
-     * same list of members.
+     * same list of members. On a new directory, it votes only after each of them has answered once: see {@link RaftHost#declareNew}.
      */
     NEW,
     /**

@@ -151,6 +151,9 @@ public final class RaftHost implements AutoCloseable {
      * {@link #create(GroupConfig, int) create} or {@link #start}. <b>Never call it as a part of each start of the program:</b> after the
      * loss of a disk, the member could then vote with an empty log, and the group could lose acknowledged writes.
      *
+     * <p>On a new directory, a member votes only after each voter has answered it once, and reports {@link GroupProblem#FOUNDER_MISSING}
+     * meanwhile. After this call a majority is enough, so the group can begin while a founder is down.
+     *
      * <p>A host that has ever lost its disk or its log cannot tell a new group from a lost one. Without this call, its member reports
      * {@link GroupProblem#LOST_DATA}, and votes only after a leader has repaired it. If the other founders are no majority, the group waits:
      * stop it, make this call, and start it again, or run {@code jangada groups declare-new}.
@@ -159,7 +162,7 @@ public final class RaftHost implements AutoCloseable {
      * <p>After {@link #destroy}, the call is about the next generation. It deletes nothing, and may block. Repeat it if the host restarts
      * before the group has a log. If a peer remembers that this member has voted in the group, the member waits for its repair nevertheless.
      *
-     * @return false if nothing has changed, because this host's disk shows that the group has run
+     * @return false if nothing has changed, because this host's disk shows that the group has run, and no founder is missing
      * @throws IllegalArgumentException if the group runs
      * @throws IllegalStateException if the host is closed
      * @throws IOException if the disk fails, or the group is still busy after 10 s: see {@link #stop}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.network.Courier;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
@@ -60,6 +61,8 @@ final class Cluster {
     final Map<Long, Integer> versions = new TreeMap<>();
     /** Whether members remember the steps of requests from their next start on. */
     boolean tracing;
+    /** Whether a new directory votes with the answers of a majority from its next start on, as if an operator had waived the others. */
+    boolean waivesFounders;
     /** Changes the hosts from their next start on. */
     UnaryOperator<RaftHostBuilder> hostOptions = builder -> builder;
     private final SplittableRandom random = new SplittableRandom(42);
@@ -99,6 +102,15 @@ final class Cluster {
         return member;
     }
 
+    /** Starts a founder that does not wait for the other founders. */
+    Running startDeclared(long id) throws IOException {
+        RaftHost host = open(id);
+        assertThat(host.declareNew(1)).isTrue();
+        Running member = startGroup(host, 1, GroupStart.NEW, new Journal());
+        running.put(id, member);
+        return member;
+    }
+
     /** Opens the host of a member that does not run, without a group. */
     RaftHost open(long id) throws IOException {
         MemoryDisk disk = disks.computeIfAbsent(id, _ -> MemoryDisk.withWindowsRules());
@@ -128,7 +140,15 @@ final class Cluster {
 
     Running startGroup(RaftHost host, long group, GroupStart how, Journal journal)
             throws IOException {
-        return new Running(host, host.start(config(host, group, how), journal), journal);
+        return new Running(host, start(host, config(host, group, how), journal), journal);
+    }
+
+    RaftNode<Integer> start(RaftHost host, GroupConfig config, Journal journal) throws IOException {
+        RaftNode<Integer> node = host.start(config, journal);
+        if (waivesFounders) {
+            GroupInternals.of(node).waiveMissingFounders();
+        }
+        return node;
     }
 
     GroupConfig config(RaftHost host, long group, GroupStart how) {

@@ -21,7 +21,9 @@ class EarlyAnswerTest {
     private final Hosts hosts = new Hosts(3);
     private final Cluster cluster = hosts.cluster;
 
-    EarlyAnswerTest() throws IOException {}
+    EarlyAnswerTest() throws IOException {
+        cluster.waivesFounders = true;
+    }
 
     /** The late founder 3 has begun the group again with the empty directories of the other two. */
     @ParameterizedTest

@@ -28,7 +28,7 @@ class EditedMembersTest {
                 .mapToObj(member -> new Member(member, List.of())).toList();
         RaftHost host = cluster.open(id);
         Journal journal = new Journal();
-        cluster.running.put(id, new Cluster.Running(host, host.start(GroupConfig
+        cluster.running.put(id, new Cluster.Running(host, cluster.start(host, GroupConfig
                 .builder(1, GroupStart.NEW, members).limits(Cluster.LIMITS).build(), journal),
                 journal));
     }
@@ -63,6 +63,7 @@ class EditedMembersTest {
 
     @Test
     void originalMemberThatStartsLastLogsThatThereAreTwoGroups() throws IOException {
+        cluster.waivesFounders = true;
         start(2, 3);
         start(3, 3);
         cluster.write(cluster.awaitLeader(), "another");

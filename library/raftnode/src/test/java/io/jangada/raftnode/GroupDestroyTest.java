@@ -119,6 +119,7 @@ class GroupDestroyTest {
     @Test
     void joiningMemberIgnoresGenerationsBeforeTheGivenOne() throws IOException {
         Hosts hosts = new Hosts(3);
+        hosts.cluster.waivesFounders = true;
         hosts.start(1, config(1, NEW, 1, 2, 3));
         hosts.start(2, config(1, NEW, 1, 2, 3));
         hosts.write(1, 1, "old");

@@ -88,7 +88,7 @@ final class Hosts {
     }
 
     void start(long id, GroupConfig config, Journal journal) throws IOException {
-        RaftNode<Integer> node = host(id).start(config, journal);
+        RaftNode<Integer> node = cluster.start(host(id), config, journal);
         node.addObserver(new RaftObserver() {
             @Override
             public void removedBy(long peer) {

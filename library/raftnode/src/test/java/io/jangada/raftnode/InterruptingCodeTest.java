@@ -134,6 +134,7 @@ final class InterruptingCodeTest {
         RaftHost host = cluster.open(id);
         host.answerWith(
                 interrupting(Answerer.class, (_, question, reply) -> reply.accept(question)));
+        host.declareNew(1); // Member 3 starts late, so that it needs a snapshot.
         RaftNode<Integer> node = host.start(cluster.config(host, 1, GroupStart.NEW),
                 machine(new Journal().keepState()));
         for (int i = 0; i < 2; i++) {

@@ -76,6 +76,7 @@ class IntroductionsTest {
 
     @BeforeEach
     void start() throws Exception {
+        cluster.waivesFounders = true;
         cluster.start(1, GroupStart.NEW);
         two.start(listener);
         run(Duration.ofMillis(500));
@@ -230,6 +231,7 @@ class IntroductionsTest {
     @Test
     void memberKeepsAskingAllPeersUntilAMajorityHasAnswered() throws Exception {
         Cluster five = new Cluster(5, builder -> builder);
+        five.waivesFounders = true;
         Network[] peers = new Network[2];
         Listener[] heard = {new Listener(), new Listener()};
         five.start(1, GroupStart.NEW);

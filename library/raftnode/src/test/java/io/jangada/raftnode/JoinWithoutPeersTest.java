@@ -127,6 +127,7 @@ class JoinWithoutPeersTest {
     @Test
     void memberAsksAMajorityOfTheRealVotersBeforeItVotes() throws IOException {
         Hosts five = new Hosts(2);
+        five.cluster.waivesFounders = true;
         five.start(1, config(1, NEW, 1, 2, 3, 4, 5));
         five.start(2, config(1, JOIN, 2));
         five.pause();

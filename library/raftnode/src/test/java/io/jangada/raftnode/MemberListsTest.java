@@ -15,7 +15,9 @@ class MemberListsTest {
     private final Hosts hosts = new ThreeVoters().hosts;
     private final Cluster cluster = hosts.cluster;
 
-    MemberListsTest() throws IOException {}
+    MemberListsTest() throws IOException {
+        cluster.waivesFounders = true;
+    }
 
     @Test
     void repairedMemberTakesItsMembersFromTheLeader() throws IOException {

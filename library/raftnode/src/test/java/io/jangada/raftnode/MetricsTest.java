@@ -109,6 +109,7 @@ class MetricsTest {
     @Test
     void aMemberThatCatchesUpBySnapshotTellsSo() throws Exception {
         Cluster cluster = new Cluster(3, group -> group.snapshotCount(10).catchUpEntries(0));
+        cluster.waivesFounders = true;
         Told told = cluster.metrics(3, new Told());
         cluster.start(1, GroupStart.NEW);
         cluster.start(2, GroupStart.NEW);

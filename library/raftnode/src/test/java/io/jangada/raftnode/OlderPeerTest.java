@@ -85,6 +85,7 @@ class OlderPeerTest {
     /* The other two are a majority, but only the older peer knows that they had data. */
     @Test
     void majorityWithoutItsDisksWaitsForTheOlderPeer() throws IOException {
+        hosts.cluster.waivesFounders = true;
         voters.writeMany();
         showOlder(3, Older.WITH_VERSION_6);
         hosts.crash(1);

@@ -409,6 +409,7 @@ class RaftNodeTest {
     @Test
     void proposalThatTimesOutWithoutALeaderIsRefused() throws Exception {
         Cluster cluster = new Cluster(3, group -> group);
+        cluster.waivesFounders = true;
         cluster.start(1, GroupStart.NEW);
         CompletableFuture<ProposalResult<Integer>> open = cluster.node(1)
                 .propose(Journal.line("nobody leads"));

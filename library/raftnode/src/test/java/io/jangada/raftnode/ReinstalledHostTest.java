@@ -31,6 +31,7 @@ class ReinstalledHostTest {
     private final Cluster cluster = hosts.cluster;
 
     ReinstalledHostTest() throws IOException {
+        cluster.waivesFounders = true;
         hosts.open(OUTSIDER);
         hosts.begin(2, 1, OUTSIDER);
         hosts.write(1, 2, "other group");

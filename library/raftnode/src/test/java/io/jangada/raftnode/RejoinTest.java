@@ -104,6 +104,7 @@ class RejoinTest {
     @Test
     void aStartedMemberVotesOnceAMajorityHasTold() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
+        cluster.waivesFounders = true;
         cluster.start(1, GroupStart.NEW);
         cluster.loops.runFor(WHILE);
         assertThat(cluster.node(1).status().votes()).isFalse();
@@ -461,6 +462,7 @@ class RejoinTest {
     @Test
     void aMemberThatAloneWasRestoredStops() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
+        cluster.waivesFounders = true;
         restore(cluster.disk(1));
         cluster.start(2, GroupStart.NEW);
         cluster.start(3, GroupStart.NEW);
@@ -985,6 +987,7 @@ class RejoinTest {
     @Test
     void wipedMemberWaitsForAPeerThatKnowsItsEarlierRun() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
+        cluster.waivesFounders = true;
         cluster.hub.cut(1, 3);
         for (long id = 1; id <= 3; id++) {
             cluster.start(id, GroupStart.NEW);

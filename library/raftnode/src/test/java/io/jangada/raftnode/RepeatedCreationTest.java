@@ -21,7 +21,9 @@ class RepeatedCreationTest {
 
     private final Hosts hosts = new Hosts(3);
 
-    RepeatedCreationTest() throws IOException {}
+    RepeatedCreationTest() throws IOException {
+        hosts.cluster.waivesFounders = true;
+    }
 
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 0", "false, 1", "true, 1"})

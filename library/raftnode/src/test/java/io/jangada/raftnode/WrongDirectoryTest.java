@@ -23,7 +23,9 @@ class WrongDirectoryTest {
     private final Hosts hosts = voters.hosts;
     private final Cluster cluster = hosts.cluster;
 
-    WrongDirectoryTest() throws IOException {}
+    WrongDirectoryTest() throws IOException {
+        cluster.waivesFounders = true;
+    }
 
     /** The empty directories meet each other, and one of them then meets the other's true directory. */
     @ParameterizedTest
@@ -105,6 +107,7 @@ class WrongDirectoryTest {
     @ValueSource(booleans = {false, true})
     void strayMemberTakesNothingFromTheTrueLeader(boolean needsSnapshot) throws IOException {
         Hosts other = new Hosts(0);
+        other.cluster.waivesFounders = true;
         other.open(3); // In this order, it draws other runs than the true hosts.
         other.open(1);
         other.start(1, ThreeVoters.CONFIG);
@@ -428,6 +431,7 @@ class WrongDirectoryTest {
     @Test
     void trueMemberThatWasLeftBehindGetsAPlanAfterItsRestart() throws IOException {
         Hosts late = new Hosts(3);
+        late.cluster.waivesFounders = true;
         late.crash(3);
         late.start(1, ThreeVoters.CONFIG);
         late.start(2, ThreeVoters.CONFIG);

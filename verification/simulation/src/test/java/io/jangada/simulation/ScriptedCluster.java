@@ -20,6 +20,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.simulation.internal.kit.LogLimits;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.simulation.internal.kit.MemberLoops;
@@ -114,8 +115,10 @@ final class ScriptedCluster {
         GroupConfig group = GroupConfig.builder(1, how, listed).catchUpEntries(catchUpEntries)
                 .limits(SeedTuning.LIMITS.withLogBytesMax(logLimits.memoryBytes())).build();
         Text state = new Text();
-        running.put(id, new Running(disk, loops, host,
-                host.start(group, new MemoryStateMachine<>(state)), state));
+        RaftNode<String> node = host.start(group, new MemoryStateMachine<>(state));
+        // The wait for all founders would hide the guards that the scripts are about.
+        GroupInternals.of(node).waiveMissingFounders();
+        running.put(id, new Running(disk, loops, host, node, state));
     }
 
     /** Crashes the member and starts it again. Its disk loses all writes that were not forced. */

@@ -8,6 +8,7 @@ import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.internal.apply.ApplyResult;
@@ -110,9 +111,12 @@ final class ScriptedWorld {
         assertThat(broken).isEmpty();
     }
 
+    /** Starts a member, which does not wait for the founders that the script leaves out. */
     static Seat start(World world, long id) {
         Seat seat = requireNonNull(world.seats().get(id));
         world.start(seat);
+        seat.process().ifPresent(
+                process -> GroupInternals.of(process.node()).waiveMissingFounders());
         return seat;
     }
 

@@ -46,6 +46,7 @@ public final class Diagnosis implements GroupPart {
     private final Fence fence;
     private final VotingRight votingRight;
     private final FirstEntries firstEntries;
+    private final MissingFounders missingFounders;
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
@@ -58,6 +59,7 @@ public final class Diagnosis implements GroupPart {
         this.firstEntries = firstEntries;
         this.peers = peers;
         health = group.health();
+        missingFounders = new MissingFounders(group, votingRight);
     }
 
     /** Gives the group what the host has measured of its apply loop, and logs when a hang begins or ends. */
@@ -94,6 +96,12 @@ public final class Diagnosis implements GroupPart {
                 : group.status().electorate().voters().stream()
                         .filter(voter -> !health.counts(voter)).sorted().toList();
         last = new Sample(group.leads() ? sample(group.core().status()) : List.of(), missing);
+        missingFounders.tick();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return missingFounders.isIdle();
     }
 
     private List<Seen> sample(Status leader) {
@@ -152,6 +160,8 @@ public final class Diagnosis implements GroupPart {
                                     + " vote until a leader has repaired it. "
                                     + LossScope.adviceIfNew(group.id())));
         }
+        missingFounders.explain()
+                .ifPresent(why -> problems.add(new Problem(GroupProblem.FOUNDER_MISSING, why)));
         votingRight.dispute()
                 .ifPresent(why -> problems.add(new Problem(GroupProblem.LOST_DATA, why)));
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {

@@ -16,6 +16,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.Acknowledgements;
+import io.jangada.raftnode.repair.Admission;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FirstEntries;
 import io.jangada.raftnode.repair.GroupRepair;
@@ -24,6 +25,7 @@ import io.jangada.raftnode.repair.LossCheck;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.Losses;
 import io.jangada.raftnode.repair.MemberFile;
+import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.repair.OwnReports;
 import io.jangada.raftnode.repair.PagedReports;
 import io.jangada.raftnode.repair.PromiseLedger;
@@ -63,6 +65,7 @@ public final class LossDetection {
     private final PromiseLedger ledger;
     private final Losses losses;
     private final LossScope scope;
+    private final NewDirectory directory;
     private final Witnesses witnesses;
     private final LossCheck check;
     private final GroupsWithoutData withoutData;
@@ -76,7 +79,8 @@ public final class LossDetection {
 
     public LossDetection(Peers peers, Groups<ReportedGroup> groups, MemberFile file,
             PromiseLedger ledger,
-            LossScope scope, Clock clock, Executor fileWork) {
+            LossScope scope, NewDirectory directory, Clock clock, Executor fileWork) {
+        this.directory = directory;
         this.fileWork = fileWork;
         this.peers = peers;
         this.groups = groups;
@@ -98,7 +102,9 @@ public final class LossDetection {
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, _) -> group.level(level, event), losses, bindings,
                 peers::isAccepted, peer -> witnesses.knowsMissingRun(peer) || peers.isTooOld(peer),
-                scope::covers);
+                scope::covers, new Admission(directory, start, () -> group.status().membership(),
+                        () -> core.get().hardState(), () -> core.get().applied(),
+                        peers::isAccepted, peer -> ledger.isJoining(peer, group.id())));
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));

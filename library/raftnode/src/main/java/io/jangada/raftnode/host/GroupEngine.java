@@ -261,6 +261,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.AddLogListener(LogListener listener) ->
                 logListeners.add(listener, parts.core.basicStatus().last().index());
             case GroupEvent.PrioritiesSet(var byMember) -> parts.group.prioritiesSet(byMember);
+            case GroupEvent.AdmissionWaived() -> parts.repair.votingRight().waiveAdmission();
             case GroupEvent.LazinessChanged() -> {
                 parts.applies.flush();
                 host.introductions.announceChange(parts.group.id());

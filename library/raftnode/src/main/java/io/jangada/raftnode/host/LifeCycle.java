@@ -25,6 +25,7 @@ import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.repair.FounderCheck;
+import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -62,6 +63,7 @@ public final class LifeCycle {
     private final GroupData data;
     private final GroupCreation creation;
     private final LogStart logStart;
+    private final NewDirectory newDirectory;
     private final Peers peers;
     private final Introductions introductions;
     private final LogBursts bursts;
@@ -83,14 +85,16 @@ public final class LifeCycle {
     }
 
     LifeCycle(HostSettings settings, HostNetwork transport, GroupRegistry groups,
-            GroupCreation creation, LogStart logStart, Peers peers, Introductions introductions,
-            LogBursts bursts, WorkCount fileTasks, Assembly assembly) {
+            GroupCreation creation, LogStart logStart, NewDirectory newDirectory, Peers peers,
+            Introductions introductions, LogBursts bursts, WorkCount fileTasks,
+            Assembly assembly) {
         this.settings = settings;
         this.transport = transport;
         this.groups = groups;
         this.data = creation.data();
         this.creation = creation;
         this.logStart = logStart;
+        this.newDirectory = newDirectory;
         this.peers = peers;
         this.bursts = bursts;
         this.introductions = introductions;
@@ -179,12 +183,21 @@ public final class LifeCycle {
                 return false;
             }
             settle(group); // The log may still buffer records that reach the generation.
+            maybeAwaitAnswers(config, parent);
             return creation.create(config, first, state, parent);
         });
         if (!isCreated && state != null && parent.isEmpty()) {
             creation.maybeWarnOfUnusedState(data.stored(group), first);
         }
         return isCreated;
+    }
+
+    /* The child of a split waits only if its parent does. */
+    private void maybeAwaitAnswers(GroupConfig config, OptionalLong parent) throws IOException {
+        if (data.stored(config.group()).lastIndex() == 0 && !isDeclaredNew(config.group())
+                && parent.stream().allMatch(newDirectory::waits)) {
+            newDirectory.begin(config, settings.memberId());
+        }
     }
 
     /* A group is the child of a split if a state machine gives it a state while it applies a command. */
@@ -196,11 +209,15 @@ public final class LifeCycle {
     public boolean declareNew(long group) throws IOException {
         return locked(group, () -> {
             settle(group);
-            boolean isNew = creation.declareNew(group);
-            if (isNew) {
+            if (creation.declareNew(group)) {
                 declaredNew.add(group);
+            } else if (!newDirectory.waits(group) || data.stored(group).lastIndex() == 0
+                    || data.lossScope().hasLoss(group)) {
+                return false;
             }
-            return isNew;
+            // Also for a founder that has got entries from the others, and waits for one that has never answered it.
+            newDirectory.endWaitDurably(group);
+            return true;
         });
     }
 
@@ -255,6 +272,7 @@ public final class LifeCycle {
                 settings.version(), data.stored(group), config.skippedEntries());
         recovery(group).maybeFinish(config, machine);
         creation.saveAddresses(config);
+        maybeAwaitAnswers(config, OptionalLong.empty());
         FounderCheck.Choice choice = logStart.prepare(config);
         if (settings.transport().plugged() == null) {
             ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
@@ -310,6 +328,7 @@ public final class LifeCycle {
         locked(group, () -> {
             settle(group);
             data.destroy(group);
+            newDirectory.endWait(group);
             return true;
         });
     }

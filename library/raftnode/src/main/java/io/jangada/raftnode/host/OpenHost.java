@@ -46,6 +46,7 @@ import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.MixedVolumes;
+import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.StrayLogs;
@@ -144,6 +145,7 @@ public final class OpenHost {
     private final EventLoop walLoop;
     private final HostNetwork transport;
     private final SlotFile record;
+    private final NewDirectory newDirectory;
     private final LifeCycle lifeCycle;
     private final NewGroups newGroups;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -152,13 +154,14 @@ public final class OpenHost {
     private volatile boolean isClosingFiles;
 
     private OpenHost(HostSettings from, HostNetwork transport, EventLoop nodeLoop,
-            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record, boolean logIsLost)
-            throws IOException {
+            EventLoop walLoop, Wal wal, SnapshotStore store, SlotFile record,
+            NewDirectory newDirectory, boolean logIsLost) throws IOException {
         settings = from;
         this.transport = transport;
         this.nodeLoop = nodeLoop;
         this.walLoop = walLoop;
         this.record = record;
+        this.newDirectory = newDirectory;
         long memberId = from.memberId();
         Network network = transport.network();
         long nonce = from.random().nextLong();
@@ -204,8 +207,8 @@ public final class OpenHost {
                 volumes, walLoop, writer::stored, storedMembers::votesAlone);
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
-        lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope, clock,
-                fileWork);
+        lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope,
+                newDirectory, clock, fileWork);
         introductions = new Introductions(peers, voting, lossDetection,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),
@@ -218,7 +221,7 @@ public final class OpenHost {
                 from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
         lifeCycle = new LifeCycle(from, transport, groups, new GroupCreation(data, peers, bursts),
                 new LogStart(data, memberFile, bursts, logIsLost),
-                peers, introductions, bursts, fileTasks, this::assemble);
+                newDirectory, peers, introductions, bursts, fileTasks, this::assemble);
         newGroups = new NewGroups(data, memberFile, formerGroups, peers, questions,
                 groups.view(RunningNode::founder), nodeLoop, fileWork);
     }
@@ -236,6 +239,7 @@ public final class OpenHost {
                 from.loops().background()).open(from.damagedLog(), from.peersDirectory());
         HostNetwork transport = null;
         SlotFile record = null;
+        NewDirectory newDirectory = null;
         List<EventLoop> loops = List.of();
         boolean opened = false;
         try {
@@ -251,8 +255,10 @@ public final class OpenHost {
                     cause -> made.get().fail(cause));
             EventLoop walLoop = from.loops().loop("wal-" + id, cause -> made.get().fail(cause));
             loops = List.of(walLoop, nodeLoop);
+            newDirectory = NewDirectory.open(from.disk(), from.walDirectory(), wal.groups(),
+                    walLoop, cause -> made.get().fail(cause));
             OpenHost host = new OpenHost(from, transport, nodeLoop, walLoop, wal, snapshots,
-                    record, hadLog && wal.isNew());
+                    record, newDirectory, hadLog && wal.isNew());
             loops = host.loops();
             made.set(host);
             host.lifeCycle.open(wal);
@@ -272,6 +278,9 @@ public final class OpenHost {
                 closeAndLog("log", wal);
                 if (record != null) {
                     closeAndLog("member's record", record);
+                }
+                if (newDirectory != null) {
+                    closeAndLog("record of answers", newDirectory);
                 }
                 if (transport != null) {
                     closeAndLog("network", transport::close);
@@ -341,6 +350,10 @@ public final class OpenHost {
 
     public WalWriter writer() {
         return writer;
+    }
+
+    public Run run() {
+        return memberFile.saved().run();
     }
 
     public Peers peers() {
@@ -413,6 +426,7 @@ public final class OpenHost {
                     bursts.flush();
                     closeAndLog("log", writer::close);
                     closeAndLog("member's record", record);
+                    closeAndLog("record of answers", newDirectory);
                     settings.loops().background().execute(() -> {
                         closeAndLog("network", transport::close);
                         applyPool.whenDone(() -> {

@@ -216,6 +216,21 @@ public final class GroupInternals {
                 && !isLeftBehind();
     }
 
+    /** The voters that must answer before this member's new directory votes. */
+    public List<Long> missingFounders() {
+        return node.reported().votingRight().missingFounders();
+    }
+
+    /** The random ID of the directory that has the log. It is the same at each start, unless the directory turns out to be an older copy. */
+    public int directoryId() {
+        return node.host().run().directoryId();
+    }
+
+    /** Lets a new directory vote without the answers of the {@link #missingFounders}. Unlike {@code declareNew}, it ends no loss. */
+    public void waiveMissingFounders() {
+        node.inbox().post(new GroupEvent.AdmissionWaived());
+    }
+
     /** Whether {@code peer} has told this run what it knows of this member's promises. */
     public boolean hasAnswerOf(long peer) {
         return node.reported().votingRight().hasAnswerOf(peer);

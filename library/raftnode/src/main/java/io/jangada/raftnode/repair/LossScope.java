@@ -151,6 +151,11 @@ public final class LossScope {
         }
     }
 
+    /** Whether this member has lost data of {@code group}, and waits for its repair. */
+    public boolean hasLoss(long group) {
+        return file.has(group);
+    }
+
     /** Whether {@code group} has a loss that {@link #begin} would not record again. */
     public boolean hasOwnLoss(long group) {
         return file.has(group) && !coversBeginning(group);

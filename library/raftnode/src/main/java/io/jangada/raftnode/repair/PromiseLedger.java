@@ -89,6 +89,11 @@ public final class PromiseLedger {
         return known == null ? UNKNOWN : known.about(group);
     }
 
+    /** Whether {@code peer} has started {@code group}, and reports no log of it. */
+    public boolean isJoining(long peer, long group) {
+        return of(peer).reports(group) && lastReport(peer, group).durable().index() == 0;
+    }
+
     /** The log of {@code peer} in {@code group}. Any thread. */
     public PeerLog log(long peer, ReportedGroup group) {
         return new PeerLog(peer, lastReport(peer, group.id()), group.repair().bindings().of(peer));

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * may know of a loss. If a voter has named a run that the directory does not remember, this member always waits for its answer. It also
  * waits for a voter whose release is too old, because that voter runs, and may know of a loss that it cannot report.
  * It asks once it has applied the committed changes of membership. A member that joins first learns the voters from an answer or
- * a snapshot.
+ * a snapshot. A new directory also needs its {@link Admission}.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
@@ -81,6 +81,7 @@ public final class VotingRight {
     private final LogLevels levels;
     private final Losses losses;
     private final Bindings bindings;
+    private final Admission admission;
     private final Binding storedBinding;
     private final long startIndex;
     private final LongPredicate isAccepted;
@@ -120,7 +121,8 @@ public final class VotingRight {
     public VotingRight(Start start, Supplier<AppliedMembership> membership,
             Consumer<GroupEvent> events, LogLevels levels, Losses losses, Bindings bindings,
             LongPredicate isAccepted, LongPredicate mustAnswer,
-            LongPredicate isCoveredByLoss) {
+            LongPredicate isCoveredByLoss, Admission admission) {
+        this.admission = admission;
         this.start = start;
         this.group = start.config().group();
         this.membership = membership;
@@ -176,6 +178,17 @@ public final class VotingRight {
 
     void disputed(String explanation) {
         dispute = explanation;
+    }
+
+    /** The voters that must answer before this new directory votes; see {@link Admission}. */
+    public List<Long> missingFounders() {
+        return state == State.ASKING ? admission.missing() : List.of();
+    }
+
+    /** Lets a new directory vote with the answers of a majority. A loss still needs its repair. */
+    public void waiveAdmission() {
+        admission.end();
+        advance();
     }
 
     /** Whether this member joins without a loss, and knows no other member yet. */
@@ -304,7 +317,7 @@ public final class VotingRight {
     }
 
     private boolean hasEnoughAnswers(int ticks) {
-        if (!hasMajority()) {
+        if (!hasMajority() || !admission.isGranted()) {
             return false;
         }
         majorityTicks += ticks;
@@ -313,7 +326,7 @@ public final class VotingRight {
 
     /** Whether this member only waits for the voters beyond a majority. No other wait ends with time alone. */
     boolean needsTicks() {
-        return state == State.ASKING && knowsMembers() && hasMajority();
+        return state == State.ASKING && knowsMembers() && hasMajority() && admission.isGranted();
     }
 
     private boolean hasMajority() {
@@ -344,6 +357,7 @@ public final class VotingRight {
     }
 
     private void startVoting() {
+        admission.end();
         state = State.VOTING;
         report();
     }
@@ -374,6 +388,7 @@ public final class VotingRight {
                             start.log().index()));
         }
         answered.add(peer);
+        admission.receiveAnswer(peer, answer);
         advance();
         return isProven && !mayHaveGivenUp(promise);
     }
@@ -439,6 +454,7 @@ public final class VotingRight {
             wasUnderRepair = false;
             answered.clear();
             majorityTicks = 0;
+            admission.end();
             log(Level.WARNING,
                     "an operator has declared that the group has never run, so this member no longer waits for a"
                             + " leader to repair it",

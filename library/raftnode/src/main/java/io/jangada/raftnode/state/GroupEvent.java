@@ -188,6 +188,9 @@ public sealed interface GroupEvent {
 
     record PrioritiesSet(Map<Long, Integer> byMember) implements FromApplication, Quiet {}
 
+    /** An operator lets a new directory vote without the answers of all voters. */
+    record AdmissionWaived() implements FromApplication {}
+
     record LazinessChanged() implements FromApplication {}
 
     /** The state's disk has become full, or has free space again. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -42,6 +43,8 @@ class VotingRightTest {
     private final Set<Long> doubting = new HashSet<>();
     private final Bindings bindings = new Bindings(1,
             new BindingsFile(new MemoryDisk(), Path.of("/"), new WalIdentity(7, 1)));
+    private final NewDirectory directory = NewDirectory.open(new MemoryDisk(), Path.of("/"),
+            List.of(), Runnable::run, _ -> {});
     private final VotingRight right = right();
 
     VotingRightTest() throws IOException {}
@@ -49,10 +52,12 @@ class VotingRightTest {
     private VotingRight right() {
         GroupConfig config = GroupConfig.builder(GROUP, GroupStart.NEW,
                 List.of(member(1), member(2), member(3))).build();
-        return new VotingRight(new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false),
+        var start = new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false);
+        return new VotingRight(start,
                 () -> membership, events::add, LogLevels.UNCHANGED, losses, bindings,
                 _ -> true, doubting::contains,
-                _ -> losses.coversAllGroups);
+                _ -> losses.coversAllGroups, new Admission(directory, start, () -> membership,
+                        () -> HardState.EMPTY, () -> 0, _ -> true, _ -> false));
     }
 
     private static ReportAnswer answer(EntryId promise) {

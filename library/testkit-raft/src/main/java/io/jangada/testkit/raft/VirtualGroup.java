@@ -34,6 +34,8 @@ final class VirtualGroup<R, S> {
     private final TestStates<R, S> states;
     private final UnaryOperator<GroupConfig.Builder> options;
     private final Map<Long, Running<R, S>> running = new TreeMap<>();
+    /** By member, the ID of the directory on which it first started the group. */
+    private final Map<Long, Integer> firstDirectories = new TreeMap<>();
     private final StateHistory history;
     /** The mistakes that showed when a member ended. The next waiting call throws the first one. */
     private final List<AssertionError> mistakes = new ArrayList<>();
@@ -68,10 +70,18 @@ final class VirtualGroup<R, S> {
         GroupInternals.assumeNoData(machine);
         try {
             RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
+            maybeWaiveFounders(self.id(), GroupInternals.of(node));
             running.put(self.id(),
                     new Running<>(node, state, machine, new SaveChecks(node, saves)));
         } catch (IOException refused) {
             throw new UncheckedIOException("member " + self.id() + " failed to start", refused);
+        }
+    }
+
+    /* A test may crash or isolate a founder before the others have heard from it. A wiped member waits, as it does in production. */
+    private void maybeWaiveFounders(long member, GroupInternals node) {
+        if (firstDirectories.computeIfAbsent(member, _ -> node.directoryId()) == node.directoryId()) {
+            node.waiveMissingFounders();
         }
     }
 

@@ -200,6 +200,14 @@ class RaftClusterTest {
     }
 
     @Test
+    void aFounderMayCrashBeforeTheOthersHaveHeardFromIt() {
+        try (var counters = counters(3, 7)) {
+            counters.crash(3);
+            assertThat(add(counters, 1)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aMajorityIsOneOfThePresentVoters() {
         try (var counters = counters(5, 7)) {
             for (long gone = 1; gone <= 2; gone++) {

@@ -20,6 +20,11 @@ public record Run(long number, long nonce) {
         return (random & ~DIRECTORY_BITS) | (nonce & DIRECTORY_BITS);
     }
 
+    /** The half of the nonce that the runs of one directory share. */
+    public int directoryId() {
+        return (int) nonce;
+    }
+
     /** Whether both have surely run on one directory, or on its copies. */
     public boolean sharesDirectory(Run that) {
         return ((nonce ^ that.nonce) & DIRECTORY_BITS) == 0;

@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.repair;
 
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RecoveryPlan;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
@@ -103,12 +104,14 @@ record RepairChecks(RepairCluster cluster) {
         long countMin = group.history().seen().count() + 1;
         await("a healthy majority serves", group, () -> {
             if (group.history().seen().count() < countMin) {
+                waiveAbsentFounders(group);
                 cluster.callLeaders(group);
             }
             return group.history().seen().count() >= countMin;
         });
         List<RepairHost> healthy = group.voters.stream().map(cluster::host)
                 .filter(RepairHost::isHealthy).toList();
+        waiveAbsentFounders(group);
         awaitAll("every member votes again", group, healthy,
                 member -> RepairCluster.isVoter(member.status())
                         && member.sum().get().count() >= countMin);
@@ -117,6 +120,18 @@ record RepairChecks(RepairCluster cluster) {
         awaitAll("no voter counts as removed", group, healthy,
                 member -> !member.problems().contains(GroupProblem.REMOVED));
         healthy.forEach(host -> host.member(group).orElseThrow().read());
+    }
+
+    /* A first start needs all founders. So the operator lets the founders with their first disks do without those that stay away. */
+    private void waiveAbsentFounders(RepairGroup group) {
+        for (RepairHost host : cluster.hosts(group)) {
+            if (group.founders.contains(host.id) && !host.isDamaged()) {
+                host.member(group).map(member -> GroupInternals.of(member.node()))
+                        .filter(node -> node.missingFounders().stream()
+                                .anyMatch(id -> !cluster.host(id).isHealthy()))
+                        .ifPresent(GroupInternals::waiveMissingFounders);
+            }
+        }
     }
 
     private void awaitAll(String promise, RepairGroup group, List<RepairHost> among,
