@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +137,14 @@ final class Host implements AutoCloseable {
         for (EtcdServer one : started) {
             one.ready().get(90, TimeUnit.SECONDS);
         }
+    }
+
+    /** Follows the doctor's advice for this running member, which waits for a missing founder: stops it, and sets the flag. */
+    void waiveMissingFounders() {
+        Pattern advice = Pattern.compile("--bootstrap-with-majority=\\w+");
+        Scene.await("the advice", () -> advice.matcher(attempt("doctor").output()).results()
+                .findFirst().map(flag -> set(flag.group())).isPresent());
+        close();
     }
 
     Host serve() throws Exception {

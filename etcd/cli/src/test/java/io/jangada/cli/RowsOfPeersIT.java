@@ -34,7 +34,7 @@ class RowsOfPeersIT {
     void peerIsStopped(Scene scene) throws Exception {
         List<Host> hosts = scene.hosts(3);
 
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         scene.assertDiagnosed(hosts.getFirst());
     }
@@ -55,8 +55,9 @@ class RowsOfPeersIT {
     @Row("is wanted, but this is")
     void anotherMemberHasThePort(Scene scene) throws Exception {
         List<Host> hosts = scene.hosts(3);
+        serveWithoutLast(hosts);
+        hosts.get(1).close();
 
-        hosts.get(0).start();
         hosts.get(1).set("--listen-peer-urls=" + hosts.get(1).peerUrl() + ","
                 + hosts.get(2).peerUrl()).serve();
 
@@ -67,7 +68,7 @@ class RowsOfPeersIT {
     @Row("cluster … is not this member's cluster")
     void anotherClusterHasThePort(Scene scene) throws Exception {
         List<Host> hosts = scene.hosts(3);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         hosts.getLast().knows(List.of(hosts.getLast())).start();
 
@@ -79,7 +80,7 @@ class RowsOfPeersIT {
     void oneMemberRunsEtcd(Scene scene) throws Exception {
         assumeTrue(EtcdProcess.isInstalled(), "needs etcd (Debian: etcd-server)");
         List<Host> hosts = scene.hosts(3);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         scene.own(new LoggedProcess(scene.folder().resolve("etcd.log"))).start(List.of("etcd"),
                 hosts.getLast().flags());
@@ -157,7 +158,7 @@ class RowsOfPeersIT {
     void oneMemberHasNoTls(Scene scene) throws Exception {
         var authority = new TestAuthority(scene.folder(), "ours");
         List<Host> hosts = overTls(scene, authority);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
         Host plain = scene.host("m3", "--listen-peer-urls="
                 + hosts.getLast().peerUrl().replace("https", "http"));
 
@@ -171,7 +172,7 @@ class RowsOfPeersIT {
     void peerHasAnExpiredCertificate(Scene scene) throws Exception {
         var authority = new TestAuthority(scene.folder(), "ours");
         List<Host> hosts = overTls(scene, authority);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         shows(hosts.getLast(), authority.expired("old", HERE)).start();
 
@@ -181,7 +182,7 @@ class RowsOfPeersIT {
     @Row("the other end's certificate is not accepted")
     void peerHasAnotherAuthority(Scene scene) throws Exception {
         List<Host> hosts = overTls(scene, new TestAuthority(scene.folder(), "ours"));
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         shows(hosts.getLast(), new TestAuthority(scene.folder(), "theirs").mutual("odd", HERE))
                 .start();
@@ -193,7 +194,7 @@ class RowsOfPeersIT {
     void peerWantsAnotherName(Scene scene) throws Exception {
         var authority = new TestAuthority(scene.folder(), "ours");
         List<Host> hosts = overTls(scene, authority);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         hosts.getLast().set("--peer-trusted-ca-file="
                 + new TestAuthority(scene.folder(), "theirs").file()).start();
@@ -206,7 +207,7 @@ class RowsOfPeersIT {
     void halfRenewedCertificate(Scene scene) throws Exception {
         var authority = new TestAuthority(scene.folder(), "ours");
         List<Host> hosts = overTls(scene, authority);
-        Host.serve(hosts.subList(0, 2));
+        serveWithoutLast(hosts);
 
         Files.copy(authority.mutual("renewed", HERE).certificateFile(),
                 Path.of(hosts.getFirst().flag("--peer-cert-file")),
@@ -228,6 +229,12 @@ class RowsOfPeersIT {
         shows(host.knows(List.of(host)), authority.expired("old", HERE)).serve();
 
         scene.assertDiagnosed(host);
+    }
+
+    /** Bootstraps the cluster, which needs all members. Then stops the last one, and deletes its data. */
+    private static void serveWithoutLast(List<Host> hosts) throws Exception {
+        Host.serve(hosts);
+        hosts.getLast().wipe();
     }
 
     /** Three stopped members with certificates of {@code authority} for their peer ports. */

@@ -48,6 +48,21 @@ class RowsOfVotesIT {
         scene.assertDiagnosed(hosts.getFirst());
     }
 
+    @Row.Slow
+    @Row("a first start needs all members")
+    void founderNeverStarts(Scene scene) throws Exception {
+        List<Host> hosts = scene.hosts(3);
+
+        hosts.get(0).start();
+        hosts.get(1).start();
+
+        scene.assertDiagnosed(hosts.getFirst());
+        List<Host> majority = hosts.subList(0, 2);
+        majority.forEach(Host::waiveMissingFounders);
+        Host.serve(majority);
+        hosts.getLast().serve().put("key", "value");
+    }
+
     @Row("member votes alone in a group that has others")
     void founderIsWiped(Scene scene) throws Exception {
         Host founder = scene.host("m1", "--strict-reconfig-check=false").serve();
@@ -75,7 +90,8 @@ class RowsOfVotesIT {
             for (String part : List.of("wal", "db", "snap", "peers")) {
                 Folders.delete(other.path("member").resolve(part));
             }
-            other.set("--initial-cluster-state=new");
+            other.set("--initial-cluster-state=new").start();
+            other.waiveMissingFounders();
         }
 
         Host.serve(others);

@@ -13,6 +13,7 @@ import io.jangada.harness.FreePorts;
 import io.jangada.network.Network;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerOptions;
 import io.netty.handler.ssl.SslContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,7 +123,15 @@ final class ThreeMembers implements AutoCloseable {
 
     /** Starts {@code member}. It may not be ready yet. */
     EtcdServer start(int member, CorruptionConfig corruption) throws Exception {
-        EtcdServer server = EtcdServer.start(config(member, corruption), wires);
+        return started(member, EtcdServer.start(config(member, corruption), wires));
+    }
+
+    /** The same with {@code options}, and with the plain network. */
+    EtcdServer start(int member, ServerOptions options) throws Exception {
+        return started(member, EtcdServer.start(config(member, CorruptionConfig.DEFAULT), options));
+    }
+
+    private EtcdServer started(int member, EtcdServer server) {
         servers[member] = server;
         channels.get(member).resetConnectBackoff();
         return server;

@@ -135,6 +135,7 @@ public final class FlagTable {
             force-new-cluster | bool | false | used | Forces a single-member cluster, keeping this member's data and IDs. Every start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | Jangada always fsyncs its write-ahead log
             # Only in Jangada
+            bootstrap-with-majority | string | | used | Lets a new data directory vote before all initial members have responded. The value is the directory's ID, which the waiting member logs, or a comma-separated list of such IDs. The flag has no effect on any other directory.
             console | string | read-only | used | Mode of the web console at /console on the client port: off, read-only or on. With --console=on, you can also edit keys, leases and users.
             console-cert-auth | bool | false | used | Authenticates web console users by their browser's client certificate; requires --client-cert-auth. Leave it off behind a proxy that presents its own certificate.
             client-cert-allowed-cn | string | | used | Comma-separated common names; a client certificate must match one of them. In a configuration file, use etcd's key allowed-cn under client-transport-security.

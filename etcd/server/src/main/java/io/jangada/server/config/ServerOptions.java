@@ -2,6 +2,9 @@
 package io.jangada.server.config;
 
 import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of a member beside its {@link ServerConfig}. That record cannot get more components without breaking its users; this class can
@@ -9,7 +12,8 @@ import java.time.Duration;
  */
 public final class ServerOptions {
     /** The defaults of the flags. */
-    public static final ServerOptions DEFAULT = new ServerOptions(1L << 30, Duration.ZERO, false);
+    public static final ServerOptions DEFAULT = new ServerOptions(1L << 30, Duration.ZERO, false,
+            Set.of());
 
     /** The interval with the gate LeaseCheckpoint (etcd: defaultLeaseCheckpointInterval). */
     private static final Duration GATE_INTERVAL = Duration.ofMinutes(5);
@@ -19,12 +23,14 @@ public final class ServerOptions {
     private final long walBytesMax;
     private final Duration leaseCheckpointInterval;
     private final boolean consoleCertAuth;
+    private final Set<String> bootstrapWithMajority;
 
     private ServerOptions(long walBytesMax, Duration leaseCheckpointInterval,
-            boolean consoleCertAuth) {
+            boolean consoleCertAuth, Set<String> bootstrapWithMajority) {
         this.walBytesMax = walBytesMax;
         this.leaseCheckpointInterval = leaseCheckpointInterval;
         this.consoleCertAuth = consoleCertAuth;
+        this.bootstrapWithMajority = bootstrapWithMajority;
     }
 
     /**
@@ -37,7 +43,11 @@ public final class ServerOptions {
                 || FeatureGates.parse(flags.text("feature-gates")).isOn("LeaseCheckpoint");
         return DEFAULT.withWalBytesMax(flags.number("max-wal-bytes"))
                 .withLeaseCheckpointInterval(hasCheckpoints ? GATE_INTERVAL : Duration.ZERO)
-                .withConsoleCertAuth(flags.bool("console-cert-auth"));
+                .withConsoleCertAuth(flags.bool("console-cert-auth"))
+                .withBootstrapWithMajority(
+                        Stream.of(flags.text("bootstrap-with-majority").split(",", -1))
+                                .map(String::strip).filter(id -> !id.isEmpty())
+                                .collect(Collectors.toSet()));
     }
 
     /**
@@ -58,7 +68,8 @@ public final class ServerOptions {
         if (value < 0) {
             throw new ConfigException("--max-wal-bytes is " + value + ", must be at least 0");
         }
-        return new ServerOptions(value, leaseCheckpointInterval, consoleCertAuth);
+        return new ServerOptions(value, leaseCheckpointInterval, consoleCertAuth,
+                bootstrapWithMajority);
     }
 
     /**
@@ -80,7 +91,7 @@ public final class ServerOptions {
             throw new ConfigException("the lease checkpoint interval is " + value
                     + ", must be 0 or between one second and one day");
         }
-        return new ServerOptions(walBytesMax, value, consoleCertAuth);
+        return new ServerOptions(walBytesMax, value, consoleCertAuth, bootstrapWithMajority);
     }
 
     /**
@@ -93,6 +104,32 @@ public final class ServerOptions {
 
     /** These options with another {@link #consoleCertAuth}. */
     public ServerOptions withConsoleCertAuth(boolean value) {
-        return new ServerOptions(walBytesMax, leaseCheckpointInterval, value);
+        return new ServerOptions(walBytesMax, leaseCheckpointInterval, value,
+                bootstrapWithMajority);
+    }
+
+    /**
+     * The IDs of the new data directories that may vote before all initial members have responded: {@code --bootstrap-with-majority}. A
+     * member that waits logs the ID of its directory. Default: none.
+     */
+    public Set<String> bootstrapWithMajority() {
+        return bootstrapWithMajority;
+    }
+
+    /**
+     * These options with another {@link #bootstrapWithMajority}.
+     *
+     * @throws ConfigException if an ID is not eight hexadecimal digits in lower case
+     */
+    public ServerOptions withBootstrapWithMajority(Set<String> value) throws ConfigException {
+        for (String id : value) {
+            if (!id.matches("[0-9a-f]{8}")) {
+                throw new ConfigException("--bootstrap-with-majority has \"" + id
+                        + "\", but needs the ID of a data directory, such as 5f3a09c1: start the member without"
+                        + " the flag, and copy the ID from its log or from jangada doctor");
+            }
+        }
+        return new ServerOptions(walBytesMax, leaseCheckpointInterval, consoleCertAuth,
+                Set.copyOf(value));
     }
 }

@@ -66,8 +66,8 @@ class FlagsTest {
     @Test
     void tableContainsAllFlagsOfEtcd() {
         assertThat(FlagTable.all()).as(
-                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 12 of Jangada")
-                .hasSize(147).containsKeys("name", "unsafe-no-fsync", "vv")
+                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 13 of Jangada")
+                .hasSize(148).containsKeys("name", "unsafe-no-fsync", "vv")
                 .doesNotContainKeys("discovery", "discovery-proxy");
         for (Flag flag : flags()) {
             assertThat(flag.text()).as(flag.name()).isNotBlank();
@@ -307,6 +307,16 @@ class FlagsTest {
             assertThatThrownBy(() -> ServerOptions.DEFAULT.withLeaseCheckpointInterval(bad))
                     .hasMessageContainingAll(bad.toString(), "between one second and one day");
         }
+    }
+
+    @Test
+    void bootstrapWithMajorityTakesOnlyIdsOfDirectories() throws Exception {
+        assertThat(ServerOptions.of(values()).bootstrapWithMajority()).isEmpty();
+        assertThat(ServerOptions.of(values("--bootstrap-with-majority=5f3a09c1, 00c0ffee"))
+                .bootstrapWithMajority()).containsExactlyInAnyOrder("5f3a09c1", "00c0ffee");
+        assertThatThrownBy(() -> ServerOptions.of(values("--bootstrap-with-majority=true")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("\"true\"", "copy the ID from its log");
     }
 
     @Test

@@ -41,7 +41,8 @@ public enum Check {
      *
      * <p>Warning: The member cannot vote yet. It is new, has lost data, or has not heard from a majority since its start.
      *
-     * <p>Problem: The member wrongly acts as the only member of its cluster, or its log may have diverged from its peers' logs.
+     * <p>Problem: The member has a new data directory, and some voter has never responded to it. Or it wrongly acts as the only member of
+     * its cluster, or its log may have diverged from its peers' logs.
      */
     VOTE("the member does not vote"),
     /**

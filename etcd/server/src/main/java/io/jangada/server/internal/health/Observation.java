@@ -114,7 +114,7 @@ final class Observation {
         return new QuorumFacts(
                 status.leader() == 0 ? Optional.of(history.leaderless()) : Optional.empty(),
                 voters.size(), (int) reached, history.elections(nowNanos), vote(status, stored),
-                split(status));
+                split(status), stored.missing());
     }
 
     private Vote vote(RaftStatus status, Stored stored) {

@@ -15,10 +15,11 @@ import java.util.Optional;
  * @param elections the new leaders that it has seen within {@link #ELECTIONS_TIME}
  * @param vote whether it votes
  * @param split whether the cluster can heal by itself
+ * @param missing the voters without whose responses it does not vote
  */
 public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersReached,
         int elections,
-        Vote vote, Split split) {
+        Vote vote, Split split, MissingFounders missing) {
 
     /** What to do without a majority. It removes nothing: any member that is left may be the only one with the latest writes. */
     public static final String WAY_OUT = "Start the other members, and check that their peer ports are reachable. "
@@ -44,6 +45,10 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
     }
 
     List<Finding> judge(String name, long id, Duration electionTimeout) {
+        Optional<Finding> firstStart = missing.judge(name);
+        if (firstStart.isPresent()) { // The advice for a lost majority does not apply.
+            return List.of(firstStart.get());
+        }
         List<Finding> found = new ArrayList<>();
         split(name).or(() -> leaderless.map(span -> noLeader(name, span, electionTimeout)))
                 .ifPresent(found::add);

@@ -33,13 +33,13 @@ import org.slf4j.LoggerFactory;
  */
 record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<DiskFacts.Room> rooms,
         List<Path> setAside,
-        List<TlsFacts> tls) {
+        List<TlsFacts> tls, MissingFounders missing) {
 
     /** Before the first reading. */
     static final Stored UNKNOWN = new Stored(new StoreFacts(0, 0, List.of(), Map.of()),
             StandbyFacts.NONE, false,
             List.of(),
-            List.of(), List.of());
+            List.of(), List.of(), MissingFounders.NONE);
     private static final Logger LOGGER = LoggerFactory.getLogger(Stored.class);
 
     /**
@@ -56,7 +56,8 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
         List<Path> directories = List.of(member.config().dataDir().resolve("member"),
                 member.config().walDir());
         return new Stored(store(member), standby(member), member.isLearner(), rooms(directories),
-                directories.stream().flatMap(one -> setAside(one).stream()).toList(), tls);
+                directories.stream().flatMap(one -> setAside(one).stream()).toList(), tls,
+                MissingFounders.of(member));
     }
 
     private static StoreFacts store(LocalMember member) {

@@ -17,6 +17,7 @@ import io.jangada.server.internal.corruption.CorruptionChecker;
 import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.duties.AutoCompactor;
 import io.jangada.server.internal.duties.QuotaGrace;
+import io.jangada.server.internal.health.MissingFounders;
 import io.jangada.server.internal.lease.LeaseKeeper;
 import io.jangada.server.internal.member.LocalMember;
 import java.io.IOException;
@@ -46,6 +47,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
                         data.host()::version));
         group.observe(shared);
         group.startDuties(threads, effects);
+        MissingFounders.watch(member, shared.options().bootstrapWithMajority());
         return group;
     }
 

@@ -45,7 +45,7 @@ class CheckupTest {
     private void fillQuota() {
         disk = () -> new Stored(new StoreFacts(1, 1, List.of(), Map.of()), StandbyFacts.NONE, false,
                 List.of(),
-                List.of(), List.of());
+                List.of(), List.of(), MissingFounders.NONE);
     }
 
     @Test

@@ -45,7 +45,7 @@ class FactsTest {
 
     private void leaderless(int millis, int reached, Split split) {
         member.quorum = new QuorumFacts(Optional.of(Duration.ofMillis(millis)), 3, reached, 0,
-                Vote.VOTES, split);
+                Vote.VOTES, split, MissingFounders.NONE);
     }
 
     @Test
@@ -66,14 +66,16 @@ class FactsTest {
         leaderless(0, 3, Split.UNELECTABLE);
         assertThat(found()).singleElement().asString().startsWith("problem quorum")
                 .contains("nobody can be elected");
-        member.quorum = new QuorumFacts(Optional.empty(), 1, 1, 0, Vote.VOTES, Split.TWO_GROUPS);
+        member.quorum = new QuorumFacts(Optional.empty(), 1, 1, 0, Vote.VOTES, Split.TWO_GROUPS,
+                MissingFounders.NONE);
         assertThat(found()).singleElement().asString()
                 .startsWith("problem quorum: there are two groups");
     }
 
     @Test
     void fifthElectionIsAWarning() {
-        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 5, Vote.VOTES, Split.NONE);
+        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 5, Vote.VOTES, Split.NONE,
+                MissingFounders.NONE);
         assertThat(found()).containsExactly(
                 "warning elections: m1 has seen 5 leader changes in 15 minutes");
     }
@@ -86,7 +88,8 @@ class FactsTest {
         "STRAY | problem vote: m1 does not vote: its log may have diverged",
         "LEFT_BEHIND | problem vote: m1 votes alone, as a single-member cluster"})
     void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
-        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE);
+        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE,
+                MissingFounders.NONE);
         assertThat(found()).singleElement().asString().startsWith(begin);
     }
 

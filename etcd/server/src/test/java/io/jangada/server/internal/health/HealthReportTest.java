@@ -68,7 +68,8 @@ class HealthReportTest {
         Observed member = new Observed();
         member.name = name;
         member.quorum = new QuorumFacts(Optional.of(Duration.ofDays(1)), 99, 99, 99, Vote.LOST_DATA,
-                Split.NONE);
+                Split.NONE,
+                MissingFounders.NONE);
         member.peers = Collections.nCopies(99, new PeerFacts(name, name, 1));
         member.origin = new OriginFacts(Origin.PLAIN.forced(5), IntStream.range(0, 99).boxed()
                 .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)));

@@ -20,7 +20,8 @@ final class Observed {
     static final Map<Long, String> NAMES = Map.of(1L, "m1", 2L, "m2", 3L, "m3");
 
     String name = "m1";
-    QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE);
+    QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE,
+                MissingFounders.NONE);
     OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
     boolean hasTooOldPeer;

@@ -8,6 +8,7 @@ import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.server.internal.apply.Members;
+import io.jangada.server.internal.health.MissingFounders;
 import io.jangada.server.internal.health.Readiness;
 import io.jangada.server.internal.member.LocalMember;
 import java.util.List;
@@ -64,7 +65,9 @@ public enum MemberCheck {
         }
         boolean needsVote = status.leader() != 0 || probe.contains(LINEARIZABLE_READ);
         if (needsVote && !status.votes()) {
-            return "this member does not vote yet";
+            return MissingFounders.of(member).judge("this member")
+                    .map(found -> found.text() + ". " + found.advice())
+                    .orElse("this member does not vote yet");
         }
         // Scripts look a ready member up by its name. etcd answers no probe before it has published that.
         return probe.contains(LINEARIZABLE_READ) && !status.stopped() && !member.hasPublished()
