@@ -19,7 +19,7 @@ import java.util.List;
  * (etcd raft: raftLog).
  *
  * <p>Invariants: {@code applied <= applying <= committed <= lastIndex}, and none of these ever
- * decreases. Belongs to the core's thread.
+ * decreases, except in {@link #maybeClear}. Belongs to the core's thread.
  */
 final class RaftLog {
     static final long UNKNOWN_TERM = Unstable.UNKNOWN_TERM;
@@ -358,6 +358,18 @@ final class RaftLog {
         tracer.restoringSnapshot(positions(), snapshot.id());
         committed = snapshot.index();
         unstable.restore(snapshot);
+    }
+
+    /** Begins again at index 0, if the storage is empty and nothing is being written or applied. Returns whether it did. */
+    boolean maybeClear() {
+        if (storage.lastIndex() != 0 || unstable.lastIndexOrZero() != 0 || applying != applied) {
+            return false;
+        }
+        unstable.restore(Snapshot.EMPTY);
+        committed = 0;
+        applying = 0;
+        applied = 0;
+        return true;
     }
 
     Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {

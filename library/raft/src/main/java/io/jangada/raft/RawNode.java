@@ -276,6 +276,21 @@ public final class RawNode {
         }
     }
 
+    /**
+     * Reports that the storage has removed the whole log, and has kept only the term and the vote. The member then needs a snapshot. It has
+     * lost its promises, so it must {@linkplain LocalEvent.Abstain abstain} until the group no longer depends on them.
+     *
+     * @throws IllegalStateException if the member does not abstain, the storage has a log, or a write or an apply is in progress
+     */
+    public void logCleared() {
+        LogPositions at = raft.log().positions();
+        if (!raft.abstains() || !raft.log().maybeClear()) {
+            throw new IllegalStateException(
+                    "only an abstaining member with an empty storage and no work in progress can give up its log: "
+                            + at);
+        }
+    }
+
     /** Asks the leader, which may be this member, to transfer leadership to {@code target}. */
     public TransferOutcome transferLeader(long target) {
         return raft.transferRequests().begin(target);

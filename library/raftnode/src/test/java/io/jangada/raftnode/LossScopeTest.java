@@ -344,8 +344,11 @@ class LossScopeTest {
     @Test
     void splitThatTheRepairReplaysProvesNothing() throws IOException {
         hosts.pause();
-        MemoryDisk copy = hosts.cluster.disk(1).afterCrash(); // An empty disk would get a snapshot.
+        MemoryDisk copy = hosts.cluster.disk(1).afterCrash();
         restart(1);
+        for (long id : List.of(2L, 3L)) { // The repair begins with a snapshot from before the split.
+            hosts.cluster.result(hosts.node(id, 1).takeSnapshot());
+        }
         hosts.write(1, 1, "split");
         hosts.crash(1);
         hosts.cluster.disks.put(1L, copy);

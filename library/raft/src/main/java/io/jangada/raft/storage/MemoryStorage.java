@@ -223,6 +223,15 @@ public final class MemoryStorage implements Storage {
         start = received.id();
     }
 
+    /** Removes the whole log, the snapshot and the commit index. The term and the vote stay. */
+    public void clear() {
+        hardState = new HardState(hardState.term(), hardState.vote(), 0);
+        snapshot = Snapshot.EMPTY;
+        packed.clear();
+        remove(0, entries.size());
+        start = EntryId.ZERO;
+    }
+
     /**
      * Creates a snapshot at {@code index}. The log stays as it is. A follower ignores a snapshot
      * that does not list it, so create a new one after you add a member.

@@ -67,6 +67,8 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     private record Restore(ReceivedSnapshot file) implements Work {}
 
+    private record Clear() implements Work {}
+
     private record Wait(long index, Waiter waiter) {}
 
     private final StateMachine<R> machine;
@@ -96,6 +98,8 @@ public final class EntryApplier<R> implements AppliedIndex {
     private int position;
     private long reached;
     private boolean blocked;
+    /** Whether the state machine has a state that {@link #clear} has given up. */
+    private boolean hasOldState;
     /** The thread inside {@code apply}. Not volatile: a thread can find itself here only by its own write. */
     private @Nullable Thread applying;
     /**
@@ -147,6 +151,15 @@ public final class EntryApplier<R> implements AppliedIndex {
     /** Queues the replacement of the state by {@code file}. */
     public void restore(ReceivedSnapshot file) {
         work.offer(new Restore(file));
+        wake();
+    }
+
+    /**
+     * Gives up the state, so that a snapshot of any index replaces it. The apply loop must have no entries. It posts
+     * {@link GroupEvent.StateCleared}.
+     */
+    public void clear() {
+        work.offer(new Clear());
         wake();
     }
 
@@ -243,6 +256,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                     position = 0;
                 }
                 case Restore(ReceivedSnapshot file) -> restoreNow(file);
+                case Clear() -> clearNow();
             }
         }
         flush();
@@ -396,12 +410,21 @@ public final class EntryApplier<R> implements AppliedIndex {
         return Thread.currentThread().equals(applying);
     }
 
+    private void clearNow() {
+        hasOldState |= applied > 0;
+        reached = 0;
+        applied = 0;
+        skipped.restored(0);
+        agreement.clear();
+        inbox.post(new GroupEvent.StateCleared());
+    }
+
     private void restoreNow(ReceivedSnapshot file) {
         flush();
         AppliedState at = file.at();
         if (at.index() <= applied) {
             inbox.post(new GroupEvent.Restored(at, false));
-        } else if (loop.mayRestoreAside(applied > 0)) {
+        } else if (loop.mayRestoreAside(applied > 0 || hasOldState)) {
             blocked = true;
             loop.restoreAside(() -> replaceState(file), () -> {
                 blocked = false;

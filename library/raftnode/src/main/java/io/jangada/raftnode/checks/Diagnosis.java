@@ -152,7 +152,12 @@ public final class Diagnosis implements GroupPart {
         fence.explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (votingRight.isUnderRepair(status.membership())) {
+        if (votingRight.isMismatched()) {
+            problems.add(new Problem(GroupProblem.LOST_DATA,
+                    "the member's log does not continue its state, so it does not vote or answer until a leader has"
+                            + " repaired it. If the other members cannot elect one, put the right files back; the"
+                            + " host's log says which are missing"));
+        } else if (votingRight.isUnderRepair(status.membership())) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     status.leader() != 0 || Generations.isPastStart(raft.last())
                             ? "the member has lost data, and does not vote until a leader has repaired it"

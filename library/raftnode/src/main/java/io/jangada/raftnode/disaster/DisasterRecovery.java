@@ -47,10 +47,13 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
      */
     public void decide(RecoveryPlanner.Plan plan) throws IOException {
         OwnSurvivor survivor = plan.survivor();
+        boolean isBeyondLog = survivor.votingRight().isMismatched()
+                && plan.last().index() > stored.lastIndex();
         if (!data.generations().of(stored.group()).equals(plan.known())
                 || (survivor.group().status().failure().isPresent() && !survivor.isFenced())
                 || !survivor.status().get().last().equals(plan.last())
-                || stored.lastIndex() != plan.last().index()) {
+                || !(isBeyondLog || (stored.lastIndex() == plan.last().index()
+                        && !survivor.votingRight().isMismatched()))) {
             throw outdated(stored.group());
         }
         data.lossScope().volumes().tie();
@@ -58,8 +61,12 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
                 random.nextLong());
         data.generations().decide(stored.group(),
                 plan.known().merge(Lineage.ofTerm(plan.last().term())).replacedBy(recovery));
-        data.writeNow(stored.group(), false, stored.mark(),
-                new HardState(plan.first().term(), data.memberId(), stored.lastIndex()));
+        // The operator has chosen the state, so a log that does not reach it gives way.
+        data.writeNow(stored.group(), isBeyondLog,
+                isBeyondLog
+                        ? new SnapshotMark(plan.last(), survivor.status().get().confState())
+                        : stored.mark(),
+                new HardState(plan.first().term(), data.memberId(), plan.last().index()));
         data.lossScope().declareNew(stored.group()); // No earlier run can have promised anything in this generation.
         LOGGER.log(Level.WARNING,
                 "recovering from quorum loss, with this member as the only voter: " + plan);
@@ -99,7 +106,7 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
         StateMachine<?> guarded = new GuardedMachine<>(machine);
         // This calls isPersistent, which a state machine may expect first.
         WorkingState<?> working = data.snapshots().maybeAttach(stored, guarded, random);
-        GroupLoader.Loaded loaded = GroupLoader.stopped(config, guarded,
+        GroupLoader.Loaded loaded = GroupLoader.stopped(config,
                 new StartCheck(config, stored, data.snapshots(), guarded, working, null, null)
                         .plan(),
                 stored);

@@ -29,7 +29,7 @@ public record OwnSurvivor(Group group, Supplier<RaftStatus> status, GroupStorage
     }
 
     boolean hasLoss() {
-        return votingRight.state() == VotingRight.State.LOST_DATA;
+        return votingRight.hasLoss();
     }
 
     /** Whether the {@code Fence} has stopped the group. */

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /** Exports a group that runs. Thread-safe: immutable. */
 public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, GroupStorage storage,
-        ApplyLoop applyLoop, EntryApplier<?> applier, Reads reads) {
+        ApplyLoop applyLoop, EntryApplier<?> applier, Reads reads, boolean hasLoss) {
 
     /**
      * Reads the log on the node loop. Then the apply loop takes the state, and a background thread writes both. The log comes first, because
@@ -50,10 +50,10 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
     }
 
     /* A removed member refuses reads. But it may have the last copy, if a rival group has reported its removal. And a read would
-     * time out behind a long save. */
+     * time out behind a long save. A member with a loss refuses reads too. */
     private void takeState(long applied, CompletableFuture<StateSnapshot> taken) {
         if (current.get().applied() >= applied
-                && (target.group().status().isRemoved() || applyLoop.savesAside())) {
+                && (target.group().status().isRemoved() || hasLoss || applyLoop.savesAside())) {
             applier.takeState(taken::complete, taken::completeExceptionally);
             return;
         }

@@ -98,6 +98,11 @@ public final class MessageFilter {
         if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
             return Reason.MAY_BE_STRAY;
         }
+        // A member without data must learn its leader's generation. It has nothing that a new term could change.
+        if (now.has(Fact.KEEPS_DATA)
+                || (now.has(Fact.HAS_OLD_LOG) && message instanceof Message.AppendRequest)) {
+            return Reason.AWAITS_REPAIR;
+        }
         if ((isVote || isPreVote) && now.has(Fact.SENDER_FOUNDED_APART)) {
             return Reason.OTHER_MEMBER_LIST;
         }
@@ -115,7 +120,6 @@ public final class MessageFilter {
         return switch (message) {
             case Message.AppendResponse _ -> log.follows(now.members());
             case Message.HeartbeatResponse _ -> log.follows(now.members());
-            // Without its refusals, a voter with a loss gets no entries. So a false alarm changes nothing on its disk.
             case Message.AppendReject _ -> log.follows(now.members());
             case Message.VoteResponse vote when vote.granted() -> log.isBound(now.members());
             case Message.PreVoteResponse vote when vote.granted() -> !log.isReplaced();
@@ -142,6 +146,11 @@ public final class MessageFilter {
     }
 
     private static Verdict checkAppend(Message.AppendRequest append, Situation now) {
+        if (now.has(Fact.AWAITS_SNAPSHOT)) {
+            // After a crash, entries behind the snapshot's mark could seem to continue the old state.
+            return new Rewrite(new Message.AppendRequest(append.from(), append.to(), append.term(),
+                    append.previous(), List.of(), append.commit()), Reason.NEEDS_SNAPSHOT);
+        }
         if (now.has(Fact.BACKLOGGED) && !append.entries().isEmpty()) {
             return new Drop(Reason.BACKLOG);
         }
@@ -156,7 +165,7 @@ public final class MessageFilter {
 
     /* Such a log has its members from the configuration, and its first index matches the leader's anyway (docs/spec/FirstEntries.tla). */
     private static Verdict checkFirstEntries(Message.AppendRequest append, Situation now) {
-        if (now.has(Fact.SENDER_DENIES_LIST) || now.has(Fact.LOST_DATA)) {
+        if (now.has(Fact.SENDER_DENIES_LIST)) {
             // The core refuses this, since no leader has the first term. The leader has no earlier entry to try, and sends a snapshot.
             return new Rewrite(new Message.AppendRequest(append.from(), append.to(), append.term(),
                     new EntryId(append.term(), append.previous().index()), List.of(),

@@ -64,6 +64,10 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
             drops.count(reason);
             return Optional.empty();
         }
+        if (!own.votingRight().admits(header.snapshot())) {
+            drops.count(Reason.AWAITS_REPAIR);
+            return Optional.empty();
+        }
         timeline.received(header);
         if (!Generations.isPastStart(header.snapshot().id())) {
             own.firstEntries().offered(header.snapshot());

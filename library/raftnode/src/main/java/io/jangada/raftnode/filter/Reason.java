@@ -19,6 +19,8 @@ public enum Reason {
     NOT_A_MEMBER,
     /** This member's log may stem from another history, and a peer's next report or answer tells. */
     MAY_BE_STRAY,
+    /** This member has lost data, and takes nothing before its demotion is committed and its old data is set aside. */
+    AWAITS_REPAIR,
     /** The sender has founded the group with other members. The majorities of two lists need not overlap. */
     OTHER_MEMBER_LIST,
     /** The sender has not checked this member for lost data. It may be the only peer that knows of a loss. */
@@ -32,7 +34,7 @@ public enum Reason {
     BACKLOG,
     /** This member has no committed entry, and does not know yet whether its member list is the leader's. */
     UNCHECKED_MEMBER_LIST,
-    /** This member has no committed entry, and needs the true members from a snapshot. */
+    /** This member has no committed entry, and needs a snapshot: for the true members, or for its repair. */
     NEEDS_SNAPSHOT,
     /** The heartbeat's commit index may stem from the acknowledgements of another process of this member. */
     UNPROVEN_COMMIT,

@@ -24,8 +24,12 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         STOPPED,
         /** This member is the only voter, or was left behind. */
         ON_ITS_OWN,
-        /** This member waits for a repair. */
-        LOST_DATA,
+        /** This member has lost data, and has not given up its old log yet. */
+        HAS_OLD_LOG,
+        /** That log or the state has data, which may be the last copy. */
+        KEEPS_DATA,
+        /** This member has given up its log for a repair, and its state machine still has the old state. */
+        AWAITS_SNAPSHOT,
         /** A repair would continue this member's entries, and a connected member is refused. That one may be about to disown them. */
         MAY_BE_DISOWNED,
         /** A leader's snapshot has confirmed this member's list of founders. */

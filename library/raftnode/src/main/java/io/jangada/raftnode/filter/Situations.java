@@ -6,6 +6,7 @@ import io.jangada.raftnode.filter.Situation.Fact;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.repair.FirstEntries;
 import io.jangada.raftnode.repair.PromiseLedger;
+import io.jangada.raftnode.repair.RepairStep;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.GroupStatus;
@@ -25,10 +26,14 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
     Situation of(long sender, GroupStatus status) {
         VotingRight right = own.votingRight();
         FirstEntries list = own.firstEntries();
+        RepairStep step = right.step();
+        BasicStatus core = coreStatus.get();
         Set<Fact> facts = EnumSet.noneOf(Fact.class);
         maybeAdd(facts, Fact.STOPPED, own.group().isStopped());
         maybeAdd(facts, Fact.ON_ITS_OWN, right.isOnItsOwn());
-        maybeAdd(facts, Fact.LOST_DATA, right.state() == VotingRight.State.LOST_DATA);
+        maybeAdd(facts, Fact.HAS_OLD_LOG, step.hasOldLog());
+        maybeAdd(facts, Fact.KEEPS_DATA, step.hasOldLog() && right.hasData(core.last()));
+        maybeAdd(facts, Fact.AWAITS_SNAPSHOT, step == RepairStep.AWAITS_SNAPSHOT);
         maybeAdd(facts, Fact.MAY_BE_DISOWNED, losses.mayBeDisowned(own));
         maybeAdd(facts, Fact.LIST_CONFIRMED, list.isConfirmed());
         maybeAdd(facts, Fact.BACKLOGGED, writer.waitingBytes() > WAITING_BYTES_MAX);
@@ -39,7 +44,6 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
         maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));
         maybeAdd(facts, Fact.SENDER_FOUNDED_APART, list.hasOtherList(sender));
-        BasicStatus core = coreStatus.get();
         return new Situation(own.fence().terms(), status.membership(), core.last(),
                 core.hardState().commit(), ledger.log(sender, own), facts);
     }

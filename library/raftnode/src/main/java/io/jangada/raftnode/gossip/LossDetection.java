@@ -115,8 +115,8 @@ public final class LossDetection {
         var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown),
-                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings,
-                        scope.volumes(), fileWork));
+                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork,
+                        () -> mayBeDisowned(right, group)));
     }
 
     /** Counts a start of a group. Any thread. */
@@ -252,7 +252,11 @@ public final class LossDetection {
 
     /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */
     public boolean mayBeDisowned(ReportedGroup group) {
-        return group.votingRight().hasUnprovenEntries() && group.members().stream()
+        return mayBeDisowned(group.votingRight(), group.group());
+    }
+
+    private boolean mayBeDisowned(VotingRight right, Group group) {
+        return right.hasUnprovenEntries() && group.members().stream()
                 .anyMatch(peer -> ledger.isRefused(peer) && peers.isConnected(peer));
     }
 }

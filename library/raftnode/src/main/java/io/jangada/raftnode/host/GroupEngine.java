@@ -90,6 +90,9 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.Reminder reminder -> remind(reminder);
             case GroupEvent.Call call -> call(call);
             case GroupEvent.FromPeers news -> fromPeers(news);
+            case GroupEvent.SnapshotReceived late when !parts.repair.votingRight()
+                    .admits(late.header().snapshot()) ->
+                late.snapshot().release(); // This member has found its loss during the transfer.
             case GroupEvent.SnapshotEvent news -> parts.snapshots.step(news);
             case GroupEvent.CoreInput input -> enqueue(input);
             case GroupEvent.Start() -> start();
@@ -204,6 +207,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEffect.RestoreSnapshot(EntryId id) ->
                 parts.applier.restore(parts.snapshots.take(id));
 
+            case GroupEffect.ClearLog() -> clearLog();
             case GroupEffect.FollowLeader(long leader) ->
                 parts.all.forEach(part -> part.leaderChanged(leader));
             case GroupEffect.GiveUpLeadership(var end) -> parts.leadership.handOver().request(end);
@@ -243,6 +247,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.ChangeCommitted committed -> putIntoForce(committed);
             case GroupEvent.ChangeEnded() -> parts.membership.advance();
             case GroupEvent.Restored done -> restored(done);
+            case GroupEvent.StateCleared() -> parts.replacement.cleared();
             case GroupEvent.ApplyChecked check ->
                 parts.diagnosis.applyChecked(check, parts.snapshots.isRestoring());
         }
@@ -311,8 +316,9 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
             case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
                 parts.repair.rivalHeard(leader, knewLostRun);
-            case GroupEvent.VotingRightChanged(boolean votes) ->
-                parts.group.votingRightChanged(votes);
+            case GroupEvent.VotingRightChanged(boolean votes) -> votingRightChanged(votes);
+            case GroupEvent.Demoted(long peer, var demotion) ->
+                parts.replacement.demoted(peer, demotion);
             case GroupEvent.StartRefused(long peer, long index) ->
                 parts.repair.startRefused(peer, index);
             case GroupEvent.ReportChanged() -> host.introductions.announceChange(parts.group.id());
@@ -335,6 +341,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                 parts.log.compaction().compact(parts.snapshots.madeIndex());
             case GroupEvent.BindingsDue() -> parts.repair.saveBindings();
             case GroupEvent.BindingsSaved attempt -> parts.repair.bindingsSaved(attempt);
+            case GroupEvent.SetAsideEnded ended -> parts.replacement.setAsideEnded(ended.failure());
             case GroupEvent.StaleReadsDue() -> parts.reads.queued().expire();
             case GroupEvent.TrimDue() -> {
                 if (parts.log.maybeTrim()) {
@@ -404,6 +411,23 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         parts.snapshots.applied(done.index(), isLogFull);
     }
 
+    /* A member that keeps its data no longer hears its leader, so it must refuse requests instead of forwarding them. */
+    private void votingRightChanged(boolean votes) {
+        parts.group.votingRightChanged(votes);
+        if (parts.repair.votingRight().hasData(parts.core.basicStatus().last())
+                && parts.repair.votingRight().step().hasOldLog()) {
+            parts.node.forgetLeader();
+        }
+    }
+
+    private void clearLog() {
+        parts.log.clear();
+        parts.core.logCleared();
+        var _ = parts.node.fullStatus(); // The node publishes its status after a run.
+        parts.peers.logCleared();
+        parts.applier.clear();
+    }
+
     private void restored(GroupEvent.Restored done) {
         if (done.hasReplacedState()) {
             parts.proposals.lost().unseenTo(done.at().index());
@@ -411,7 +435,7 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         }
         Snapshot snapshot = parts.log.restoring();
         membershipChanged(snapshot.index(), snapshot.confState(), snapshot.data(), false);
-        parts.repair.votingRight().advance();
+        parts.repair.votingRight().restored();
         parts.snapshots.restored();
         parts.log.restored();
     }

@@ -58,6 +58,7 @@ import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.FileSets;
+import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.snapshots.StartCheck;
@@ -84,6 +85,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -118,6 +120,7 @@ public final class RunningNode<R> {
     final MembershipCalls membership;
     final Leadership leadership;
     final GroupRepair repair;
+    final DataReplacement replacement;
     private final ReportedGroup reported;
 
     final SessionProposals<R> sessions;
@@ -166,13 +169,14 @@ public final class RunningNode<R> {
         FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
         var check = new StartCheck(config, host.writer.stored(id), host.snapshots, guarded, working,
                 sets, new StartCheck.Host(memberId, host.lifeCycle().isDeclaredNew(id),
-                        host.writer.hasGroups(), () -> host.lossScope.coversBeginning(id)));
+                        host.writer.hasGroups(), () -> host.lossScope.coversBeginning(id),
+                        host.memberFile.has(id)));
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
         GroupLoader.LogWriter marks = (resets, mark, state) -> host.data.writeNow(id, resets, mark,
                 state);
-        var loader = new GroupLoader(config, guarded, marks, memberId, host.writer,
+        var loader = new GroupLoader(config, marks, memberId, host.writer,
                 host.memberFile::add, host.storedMembers::hadOthers, host.bursts, bindings,
                 saves != null);
         var loaded = host.volumes.separates(host.writer.stored(id))
@@ -180,7 +184,7 @@ public final class RunningNode<R> {
                 : loader.load(check.plan(), storage, agreement);
         AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),
-                loaded.lacksState() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
+                loaded.isMismatched() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
         host.strays.start(id, end);
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
@@ -207,16 +211,25 @@ public final class RunningNode<R> {
         applier = new EntryApplier<>(group, loop, guarded, applyLoop, applied.index(), agreement,
                 host.writer, proposals, timeline);
         var start = new VotingRight.Start(config, memberId, end, loaded.lastChange(),
-                random.nextLong(), loaded.lacksState(), loaded.mayHaveLed(memberId));
+                random.nextLong(), loaded.isMismatched(), loaded.mayHaveLed(memberId));
         reported = host.lossDetection.newGroup(group, loop, loop::handle, effects, storage, start,
                 bindings, node::status);
         repair = reported.repair();
+        BooleanSupplier keepsData = () -> repair.votingRight().step().hasOldLog();
         reads = new Reads(group, loop, effects, applyLoop, storage, applier, host.suspendableClock,
-                random.nextLong());
+                random.nextLong(), repair.votingRight()::hasLoss);
         log = new GroupLog(group, loop, effects, storage, host.writer, applier, timeline,
-                () -> setup == null ? 0 : setup.configuredToIndex(), host.memberFile::add);
+                () -> setup == null ? 0 : setup.configuredToIndex(), keepsData);
         snapshots = new Snapshots(group, loop, effects, host.sharedSnapshots, sets, working,
-                guarded.isPersistent(), applier, peers, agreement, bindings);
+                guarded.isPersistent(), applier, peers, agreement, bindings, keepsData);
+        var oldData = new OldData(host.snapshots, host.writer.stored(id), host.settings.identity(),
+                host.settings.wal(), working, group::isStopped);
+        boolean hasOwnStorage = guarded.isPersistent() && working == null;
+        boolean hasUnusedState = check.hasUnusedState();
+        replacement = new DataReplacement(repair, log, snapshots, applier, applyLoop,
+                new DataReplacement.Files(oldData,
+                        () -> hasOwnStorage && (applier.index() > 0 || hasUnusedState),
+                        host.volumes, host.memberFile, host.fileTasks));
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
                 reads::readIndex, snapshots::obstacleToSending);
         leadership = new Leadership(group, loop, effects, sleep);
@@ -246,8 +259,8 @@ public final class RunningNode<R> {
                 timeline, sleep, peers, leadership.handOver(), applier, snapshots);
         all = Stream.concat(
                 Stream.of(sleep, outbox, applies, sessions, ownSession, proposals, reads, repair,
-                        membership, log, snapshots, comparisons, diagnosis, commitWatch,
-                        leadership, founderCheck),
+                        replacement, membership, log, snapshots, comparisons, diagnosis,
+                        commitWatch, leadership, founderCheck),
                 firstStates.stream()).toList();
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
@@ -301,7 +314,7 @@ public final class RunningNode<R> {
 
     RunningExport runningExport(Path file) {
         return new RunningExport(exportTarget(file), this::status, storage, applyLoop, applier,
-                reads);
+                reads, repair.votingRight().hasLoss());
     }
 
     private ExportTarget exportTarget(Path file) {
@@ -344,6 +357,7 @@ public final class RunningNode<R> {
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
         if (!status.stopped()) {
             problems.addAll(snapshots.problems());
+            replacement.problem().ifPresent(problems::add);
             firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);
         }
         return problems;

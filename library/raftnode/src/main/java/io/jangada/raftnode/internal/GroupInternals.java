@@ -231,6 +231,11 @@ public final class GroupInternals {
         node.inbox().post(new GroupEvent.AdmissionWaived());
     }
 
+    /** Whether this member has a loss, so that its state proves nothing. Unlike {@link #hasLostData}, this ends before its promotion. */
+    public boolean hasLoss() {
+        return node.reported().votingRight().hasLoss();
+    }
+
     /** Whether {@code peer} has told this run what it knows of this member's promises. */
     public boolean hasAnswerOf(long peer) {
         return node.reported().votingRight().hasAnswerOf(peer);

@@ -35,6 +35,7 @@ import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.storage.StartPlan;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -227,14 +228,19 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * on the caller's thread. Afterwards the machine's state must never run in the old group again, which may replace those entries.
      *
      * @return its last entry has index 0 if the member has nothing of the group
-     * @throws IOException if the disk fails, the log is damaged, or state and log do not fit together
+     * @throws IOException if the disk fails, the log is damaged, or the log contradicts the state or begins beyond it
      */
     public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
         GroupConfig config = configAlone(group);
         StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
         GroupLoader.Loaded recovered;
         try (SnapshotStore snapshots = openSnapshots()) {
-            recovered = load(config, machine, snapshots, stored);
+            StartPlan plan = plan(config, machine, snapshots, stored);
+            if (plan.step() == StartPlan.Step.WAIT && plan.held().index() > stored.lastIndex()) {
+                plan.loading().run(); // A start leaves such a log as it is, so the state is all that this member has.
+                return new GroupExport(plan.held().last(), 0);
+            }
+            recovered = GroupLoader.stopped(config, plan, stored);
         }
         TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
         return new GroupExport(end.state().last(), end.uncommittedCount());
@@ -259,7 +265,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         try (Wal wal = Wal.openLazily(disk, walDirectory, config, identity, Runnable::run);
                 SnapshotStore snapshots = openSnapshots()) {
             long self = identity.memberId();
-            GroupLoader.Loaded recovered = load(configAlone(group), machine, snapshots,
+            GroupLoader.Loaded recovered = GroupLoader.stopped(configAlone(group),
+                    plan(configAlone(group), machine, snapshots, wal.group(group)),
                     wal.group(group));
             HardState before = recovered.storage().initialState().hardState();
             TailEnd end = TailEnd.read(recovered, wal.group(group), _ -> {});
@@ -286,11 +293,10 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         }
     }
 
-    private GroupLoader.Loaded load(GroupConfig config, StateMachine<?> machine,
+    private StartPlan plan(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, StoredGroup log) throws IOException {
         var directory = new SnapshotDirectory(snapshots, disk, identity.clusterId(), Runnable::run);
-        return GroupLoader.stopped(config, machine,
-                new StartCheck(config, log, directory, machine, null, null, null).plan(), log);
+        return new StartCheck(config, log, directory, machine, null, null, null).plan();
     }
 
     private GroupConfig configAlone(long group) {

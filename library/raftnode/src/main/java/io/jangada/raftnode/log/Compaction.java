@@ -110,6 +110,15 @@ public final class Compaction {
         triedIndex = 0;
     }
 
+    /** Starts over, because the log is empty again. */
+    void clear() {
+        durable = AppliedState.NONE;
+        wanted = 0;
+        forced = 0;
+        triedIndex = 0;
+        appliedBytes = 0;
+    }
+
     /** Asks for a {@link #compact}, if the log keeps entries for lagging members. */
     void maybeCompact() {
         if (wanted >= storage.firstIndex()) {

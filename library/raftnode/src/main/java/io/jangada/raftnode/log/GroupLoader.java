@@ -4,7 +4,6 @@ package io.jangada.raftnode.log;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Snapshot;
@@ -13,7 +12,6 @@ import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
@@ -43,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every initial member of a new group writes a mark with the initial members at index 1, term 1,
  * as if the log had begun with an entry that is applied and compacted (etcd raft 3.7: a storage
  * that starts with a configuration). A member that joins later does not have index 1, so it gets a
- * snapshot, which has the members. The mark is durable before {@link StateMachine#initialize}:
+ * snapshot, which has the members. The mark is durable before {@code StateMachine.initialize}:
  * after a crash in between, the next start calls that again.
  *
  * <p>If the log has other groups and the new group has other members, the start only queues the mark. So many starts share one force.
@@ -75,14 +73,14 @@ public final class GroupLoader {
      * @param applied the state that the state machine has
      * @param lastChange the index of the last change of membership that is committed and not
      *     applied; 0 if there is none
-     * @param lacksState whether the disk has an intact log that begins beyond the state; {@code storage} lacks that log
+     * @param isMismatched whether the log on the disk does not continue the state; {@code storage} then has only the state's position
      */
     public record Loaded(GroupStorage storage, AppliedState applied, long lastChange,
-            boolean lacksState) {
+            boolean isMismatched) {
         /** Whether {@code member} may have written the log's last entries itself. A higher term clears its vote, and keeps them. */
         public boolean mayHaveLed(long member) {
             long vote = storage.initialState().hardState().vote();
-            return !lacksState
+            return !isMismatched
                     && (vote == member
                             || (vote == 0 && storage.lastIndex() >= storage.firstIndex()));
         }
@@ -94,14 +92,13 @@ public final class GroupLoader {
     private static final long PAGE_BYTES = 1 << 20;
 
     private final GroupConfig config;
-    private final StateMachine<?> machine;
     private final LogWriter marks;
     private final StoredGroup stored;
     /** Null without a host. */
     private final @Nullable Host host;
     /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
     private boolean owesMark;
-    private boolean lacksState;
+    private boolean isMismatched;
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
@@ -114,29 +111,28 @@ public final class GroupLoader {
      * @param bindings gets the bindings of the committed entries
      * @param hasSaves whether the state is a {@code DirectoryState}
      */
-    public GroupLoader(GroupConfig config, StateMachine<?> machine, LogWriter marks, long memberId,
+    public GroupLoader(GroupConfig config, LogWriter marks, long memberId,
             WalWriter writer, LongConsumer lost, LongPredicate hadOthers, LogLevels levels,
             Bindings bindings, boolean hasSaves) {
-        this(config, machine, writer.stored(config.group()), marks,
+        this(config, writer.stored(config.group()), marks,
                 new Host(memberId, writer, lost, hadOthers, levels, bindings, hasSaves));
     }
 
-    private GroupLoader(GroupConfig config, StateMachine<?> machine, StoredGroup stored,
+    private GroupLoader(GroupConfig config, StoredGroup stored,
             LogWriter marks, @Nullable Host host) {
         this.config = config;
-        this.machine = machine;
         this.stored = stored;
         this.marks = marks;
         this.host = host;
     }
 
     /** Like {@link #load}, without a host. It writes nothing to the log, and refuses a plan that waits. */
-    public static Loaded stopped(GroupConfig config, StateMachine<?> machine, StartPlan plan,
+    public static Loaded stopped(GroupConfig config, StartPlan plan,
             StoredGroup stored) throws IOException {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
                 new FairScheduler(Runnable::run, Runnable::run, _ -> false).newFlow());
-        return new GroupLoader(config, machine, stored, (_, _, _) -> {}, null).load(plan, storage,
+        return new GroupLoader(config, stored, (_, _, _) -> {}, null).load(plan, storage,
                 null);
     }
 
@@ -153,7 +149,7 @@ public final class GroupLoader {
         AppliedState applied = switch (plan.step()) {
             case RESUME -> resume(plan);
             case FOUND -> found(plan);
-            case WAIT -> beginAnew(plan);
+            case WAIT -> leaveLogOut(plan);
         };
         if (agreement != null) {
             agreement.recovered(mark.id(), lastIndex);
@@ -164,7 +160,7 @@ public final class GroupLoader {
             rewrite(false, mark);
         }
         return new Loaded(storage, applied, Math.max(lastChange(storage, applied), ownBinding()),
-                lacksState);
+                isMismatched);
     }
 
     /**
@@ -175,11 +171,11 @@ public final class GroupLoader {
             Agreement agreement) throws IOException {
         readLog();
         withoutState.run();
-        lacksState = true;
+        isMismatched = true;
         moveTo(true, SnapshotMark.NONE);
         agreement.recovered(mark.id(), lastIndex);
         fill(storage, AppliedState.NONE, agreement);
-        return new Loaded(storage, AppliedState.NONE, ownBinding(), lacksState);
+        return new Loaded(storage, AppliedState.NONE, ownBinding(), isMismatched);
     }
 
     /* Before the entry that has bound this log, the member would take the place of its former log. A log without that entry is not the bound one. */
@@ -192,7 +188,7 @@ public final class GroupLoader {
         if (bindings.ownLogId() <= lastIndex) {
             return bindings.ownLogId();
         }
-        if (!lacksState) {
+        if (!isMismatched) {
             host.lost().accept(config.group());
         }
         return 0;
@@ -241,17 +237,13 @@ public final class GroupLoader {
     }
 
     /**
-     * Lets the log begin after the state that the state machine has. This member has lost the later
-     * entries, and its peers must send them. If the state machine has no state of a new group, the
-     * group begins again on this member. But a {@code DirectoryState} would drop its own files for that, so it waits for a snapshot.
-     *
-     * <p>Entries beyond the state may be the last copy: every member may have started without its state. So they stay on the disk, until
-     * {@link GroupLog} gets a leader's. Only then has this member lost a promise.
+     * Leaves out a log that does not continue the state. Either may be the last copy, because every member may have started with the wrong
+     * files. So the disk stays as it is, and records no loss: the right files cure the member, until a leader repairs it.
      *
      * @return the position of the state machine
      * @throws IOException if the group has no other member
      */
-    private AppliedState beginAnew(StartPlan plan) throws IOException {
+    private AppliedState leaveLogOut(StartPlan plan) throws IOException {
         String flaw = plan.flaw();
         AppliedState held = plan.held();
         if (host == null || isOnlyVoter(host, plan.found())) {
@@ -272,24 +264,14 @@ public final class GroupLoader {
                                 + " If they cannot, put back the state machine's files or the WAL, whichever is missing"
                         : flaw + ", so the member waits for a leader. " + plan.advice());
         plan.loading().run();
-        lacksState = held.index() <= lastIndex;
-        if (plan.found().index() > lastIndex) {
+        var position = new SnapshotMark(held.last(), held.confState());
+        if (lastIndex == 0 && Generations.isEmptyStart(held.last())
+                && held.equals(plan.found())) { // There is nothing to keep, not even a generation: see Fence.
             host.lost().accept(config.group());
-        }
-        if (!lacksState) {
-            rewrite(true, new SnapshotMark(held.last(), held.confState()));
-        } else if (held.index() > 0) {
-            moveTo(true, new SnapshotMark(held.last(), held.confState()));
+            rewrite(true, position);
         } else {
-            moveTo(true,
-                    config.start() == GroupStart.NEW && !OnlyVoter.isByConfig(config)
-                            && Generations.range(hardState.term()) == 0 && !host.hasSaves()
-                                    ? new SnapshotMark(Generations.BOOTSTRAP, initialMembers())
-                                    : SnapshotMark.NONE);
-            if (mark.index() > 0) {
-                held = new AppliedState(mark.id(), mark.confState());
-                machine.initialize(held);
-            }
+            isMismatched = true;
+            moveTo(true, position);
         }
         return held;
     }
@@ -331,11 +313,6 @@ public final class GroupLoader {
                 : Math.max(hardState.commit(), begin.index()));
         mark = begin;
         lastIndex = begin.index();
-    }
-
-    private ConfState initialMembers() {
-        return ConfState.ofVoters(
-                config.members().stream().map(Member::id).distinct().sorted().toList());
     }
 
     /**

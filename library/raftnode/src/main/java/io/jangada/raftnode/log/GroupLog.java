@@ -9,12 +9,9 @@ import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
-import io.jangada.raft.model.InvariantViolation;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.CompactedException;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
-import io.jangada.raft.storage.UnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Group;
@@ -32,8 +29,8 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +58,7 @@ public final class GroupLog implements GroupPart, WalClient {
     private final Compaction compaction;
     private final PageReader pages;
     private final ReplayGuard replays;
-    private final LongConsumer lost;
+    private final BooleanSupplier keepsData;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     /** The append whose snapshot the state machine is restoring. */
     private @Nullable StorageAppend restoring;
@@ -69,8 +66,6 @@ public final class GroupLog implements GroupPart, WalClient {
     private @Nullable Eviction eviction;
     private boolean isTrimScheduled;
     private long useCount;
-    /** Whether the disk still has a log that begins beyond the state, and that the {@link GroupLoader} has left out. */
-    private boolean keepsUnusedLog;
     /** The number of submitted appends that are not done. */
     private int openCount;
     /** The index of the last snapshot that the log writer has received. */
@@ -80,12 +75,12 @@ public final class GroupLog implements GroupPart, WalClient {
 
     /**
      * @param limitedToIndex see {@link ReplayGuard}
-     * @param lost records that this member has lost data of a group, ahead of all later writes to the log
+     * @param keepsData whether this member waits for a repair, and so must not compact its log
      */
     public GroupLog(Group group, Inbox inbox, Consumer<GroupEffect> effects, GroupStorage storage,
             WalWriter writer, AppliedIndex applier, Timeline timeline,
-            LongSupplier limitedToIndex, LongConsumer lost) {
-        this.lost = lost;
+            LongSupplier limitedToIndex, BooleanSupplier keepsData) {
+        this.keepsData = keepsData;
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
@@ -100,7 +95,6 @@ public final class GroupLog implements GroupPart, WalClient {
         storage.pages().readWith(pages::read);
         storage.appliedTo(applier.index());
         durableStateIndex = applier.index();
-        keepsUnusedLog = writer.stored(group.id()).mark().index() > storage.lastIndex();
         group.logBeginsAt(storage.firstIndex());
     }
 
@@ -194,41 +188,32 @@ public final class GroupLog implements GroupPart, WalClient {
         if (!append.snapshot().isEmpty()) {
             snapshotIndex = append.snapshot().index();
         }
-        if (keepsUnusedLog && !(append.entries().isEmpty() && append.snapshot().isEmpty())) {
-            replaceUnusedLog();
-        }
         openCount++;
         HardState before = storage.initialState().hardState();
         if (openCount == 1 && !WalWriter.needsForce(append, before)) {
-            writer.submitCommit(this, forDisk(append).hardState());
+            writer.submitCommit(this, append.hardState());
             finish(append);
         } else {
-            writer.submit(this, forDisk(append));
+            writer.submit(this, append);
         }
     }
 
-    /* The unused log keeps its commit index, since the state may come back. */
-    private StorageAppend forDisk(StorageAppend append) {
-        HardState next = append.hardState();
-        if (!keepsUnusedLog || next.isEmpty()) {
-            return append;
-        }
-        long commit = writer.stored(group.id()).hardState().commit();
-        return new StorageAppend(new HardState(next.term(), next.vote(), commit), List.of(),
-                Snapshot.EMPTY, append.responses(), append.done().orElse(null));
+    /** Whether no write and no read of the log is in progress. */
+    public boolean isAtRest() {
+        return openCount == 0 && !storage.pages().isReading();
     }
 
-    /* A leader sends its log, which has all committed entries (Raft thesis 3.6.1). */
-    private void replaceUnusedLog() {
-        keepsUnusedLog = false;
-        lost.accept(group.id());
-        long index = storage.lastIndex();
-        try {
-            writer.reset(this, new SnapshotMark(new EntryId(storage.term(index), index),
-                    storage.initialState().confState()));
-        } catch (CompactedException | UnavailableException _) {
-            throw new InvariantViolation("the Raft log is missing the entry at index " + index);
+    /** Removes the whole log, which must be {@linkplain #isAtRest at rest}. The term and the vote stay. */
+    public void clear() {
+        storage.clear();
+        if (writer.stored(group.id()).lastIndex() > 0 || !storage.durable().equals(EntryId.ZERO)) {
+            writer.reset(this, storage.initialState().hardState());
         }
+        compaction.clear();
+        eviction = null;
+        snapshotIndex = 0;
+        durableStateIndex = 0;
+        group.logBeginsAt(storage.firstIndex());
     }
 
     private static boolean isAnswer(StorageAppend append) {
@@ -327,13 +312,8 @@ public final class GroupLog implements GroupPart, WalClient {
             durableStateIndex = append.snapshot().index();
             moveFirstIndex();
         }
-        HardState next = append.hardState();
-        if (!next.isEmpty()) {
-            boolean isOfUnusedLog = append.entries().isEmpty()
-                    && next.commit() > storage.lastIndex();
-            storage.setHardState(isOfUnusedLog
-                    ? new HardState(next.term(), next.vote(), storage.lastIndex())
-                    : next);
+        if (!append.hardState().isEmpty()) {
+            storage.setHardState(append.hardState());
         }
         storage.append(append.entries());
         for (int i = 0; i < append.responses().size(); i++) {
@@ -375,6 +355,9 @@ public final class GroupLog implements GroupPart, WalClient {
     }
 
     private void cut(SnapshotMark mark) {
+        if (keepsData.getAsBoolean()) {
+            return;
+        }
         if (mark.index() < snapshotIndex) {
             return; // A snapshot is on its way to the disk, and will remove these entries.
         }

@@ -24,7 +24,7 @@ public final class GroupPeers {
     private boolean hasOldAttachment;
     private long storedCommit;
 
-    /** Written once by the network's threads, read by the node loop. */
+    /** Written by the network's threads once for each log, read by the node loop. */
     private volatile long firstLeadersCommit;
     /** Written by the node loop, read by all. */
     private volatile ConfState confState = ConfState.EMPTY;
@@ -57,6 +57,12 @@ public final class GroupPeers {
         if (firstLeadersCommit == 0) {
             firstLeadersCommit = commit;
         }
+    }
+
+    /** Forgets how far the log has come, because a repair has given it up. */
+    public void logCleared() {
+        storedCommit = 0;
+        firstLeadersCommit = 0;
     }
 
     /** Whether the group has committed the entry at {@code index} since this member's start. */

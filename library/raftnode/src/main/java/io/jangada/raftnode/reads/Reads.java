@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public final class Reads implements GroupPart {
     private final ReadRounds rounds;
     private final AppliedIndex applier;
     private final GroupClock clock;
+    private final BooleanSupplier hasLoss;
     private final long timeoutTicks;
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicBoolean refreshing = new AtomicBoolean();
@@ -68,9 +70,14 @@ public final class Reads implements GroupPart {
     /** When the newest confirmed read began. Written by the apply loop, read by any thread. */
     private volatile @Nullable Moment confirmed;
 
-    /** @param run a random number for this start of the group */
+    /**
+     * @param run a random number for this start of the group
+     * @param hasLoss whether this member has lost data, so that its state proves nothing; thread-safe
+     */
     public Reads(Group group, Inbox inbox, Consumer<GroupEffect> effects, ApplyLoop applyLoop,
-            Storage storage, AppliedIndex applier, GroupClock clock, long run) {
+            Storage storage, AppliedIndex applier, GroupClock clock, long run,
+            BooleanSupplier hasLoss) {
+        this.hasLoss = hasLoss;
         this.group = group;
         this.inbox = inbox;
         this.applyLoop = applyLoop;
@@ -240,12 +247,14 @@ public final class Reads implements GroupPart {
         applier.await(index, added);
     }
 
-    /** Runs on the apply loop. */
+    /** Ends a stale read. Runs on the apply loop. */
     private void permit(CompletableFuture<ReadResult> permit) {
         if (group.isStopped()) {
             refuse(permit, DropReason.STOPPED);
         } else if (group.status().isRemoved()) {
             refuse(permit, DropReason.NOT_A_MEMBER);
+        } else if (hasLoss.getAsBoolean()) {
+            refuse(permit, DropReason.LAGGING);
         } else {
             applyLoop.progressed();
             permit.complete(new ReadResult.Ready(applier.index()));

@@ -25,6 +25,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -32,10 +33,11 @@ import java.util.function.Consumer;
  *
  * @param rejoin repairs the peers
  * @param fileWork runs the tasks that write files
+ * @param mayBeDisowned whether a refused peer's next report may show that this member's log is stray
  */
 public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effects, Fence fence,
         VotingRight votingRight, Rejoin rejoin, Bindings bindings,
-        MixedVolumes volumes, Executor fileWork) implements GroupPart {
+        Executor fileWork, BooleanSupplier mayBeDisowned) implements GroupPart {
 
     private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -78,9 +80,12 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         }
     }
 
-    /** Takes this member's binding from the answer of a peer, whose log is durable up to {@code peerLog}. */
-    void peerBinds(Binding binding, EntryId peerLog) {
+    /** Takes this member's binding from the answer of {@code peer}, whose log is durable up to {@code peerLog}. */
+    void peerBinds(long peer, Binding binding, EntryId peerLog) {
         if (fence.isOwn(binding.at().term()) && !group.isStopped()) {
+            if (!mayBeDisowned.getAsBoolean() && votingRight.maybeBeginRepair(binding)) {
+                inbox.post(new GroupEvent.Demoted(peer, binding));
+            }
             bindings.learn(group.memberId(), binding);
             if (votingRight.state() != VotingRight.State.LOST_DATA
                     && binding.logId() > bindings.ownLogId()
@@ -101,9 +106,6 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         long token = votingRight.state() == VotingRight.State.REPAIRED ? votingRight.token() : 0;
         fileWork.execute(() -> {
             try {
-                if (token != 0) {
-                    volumes.tie();
-                }
                 bindings.save();
                 inbox.post(new GroupEvent.BindingsSaved(token, true));
             } catch (IOException failed) {

@@ -194,7 +194,7 @@ public final class LossCheck {
                 }
             });
         }
-        forEach(answer.bindings(), (group, binding) -> group.repair().peerBinds(binding,
+        forEach(answer.bindings(), (group, binding) -> group.repair().peerBinds(peer, binding,
                 ledger.lastReport(peer, group.id()).durable()));
     }
 

@@ -94,7 +94,7 @@ public final class OwnReports {
     static Report.@Nullable Loss loss(ReportedGroup group, MemberRecord record) {
         VotingRight right = group.votingRight();
         boolean isReported = right.state() == State.LOST_DATA
-                && (record.losses.containsKey(group.id()) || right.onlyLacksState());
+                && (record.losses.containsKey(group.id()) || right.isOnlyMismatched());
         return isReported
                 ? new Report.Loss(right.token(), record.losses.getOrDefault(group.id(), false))
                 : null;

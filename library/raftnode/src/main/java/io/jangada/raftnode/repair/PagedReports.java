@@ -53,7 +53,7 @@ public final class PagedReports {
     private final Map<Long, PageSender> senders = new TreeMap<>();
     /** The groups that report at the end of this second. */
     private final Set<Long> moved = new TreeSet<>();
-    /** The groups that are ASKING or only lack their state, in the order of their turns. */
+    /** The groups that are ASKING or only mismatched, in the order of their turns. */
     private final SequencedSet<Long> asking = new LinkedHashSet<>();
     /** By peer, the groups about which it reports, although it is no member. */
     private final Map<Long, Set<Long>> outside = new HashMap<>();
@@ -120,7 +120,7 @@ public final class PagedReports {
             peers.addAll(urgent.ofPeers().voters());
             asking.add(id);
         }
-        if (group.votingRight().onlyLacksState()) {
+        if (group.votingRight().isOnlyMismatched()) {
             asking.add(id);
         }
         peers.remove(table.memberId());

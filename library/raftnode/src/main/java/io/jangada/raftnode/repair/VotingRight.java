@@ -3,6 +3,7 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogLevels;
@@ -14,6 +15,7 @@ import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.GroupEvent;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
@@ -33,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * state        event                                                     next state
- * (start)      the disk has the record of a loss, or lacks the state     LOST_DATA
+ * (start)      the disk has a loss, or log and state do not match        LOST_DATA
  *              otherwise                                                 ASKING
  * ASKING       enough peers have answered, and nothing is missing        VOTING
  * any          a peer knows a run or a promise that is missing here      LOST_DATA
  *              the group has bound this member to another log            LOST_DATA
- * LOST_DATA    the binding that names this loss's token is applied       REPAIRED
+ * LOST_DATA    a new log has the binding that names this loss's token    REPAIRED
  *              an operator declares the group new                        ASKING
  * REPAIRED     the log's new ID is durable, and the loss is deleted      VOTING
  * </pre>
@@ -68,11 +70,11 @@ public final class VotingRight {
      * @param lastChange the index of the last change of membership that was committed and not applied; 0 if there is none
      * @param token a random number that identifies a loss in this run. Each start draws a new one, because a stored token could come
      *     from an older copy of the disk
-     * @param lacksState whether the log is intact, and the state machine lacks the state at its beginning
+     * @param isMismatched whether the log on the disk does not continue the state
      * @param mayHaveLed false if the log's last entries are surely another leader's
      */
     public record Start(GroupConfig config, long member, EntryId log, long lastChange, long token,
-            boolean lacksState, boolean mayHaveLed) {}
+            boolean isMismatched, boolean mayHaveLed) {}
 
     private final Start start;
     private final long group;
@@ -105,6 +107,10 @@ public final class VotingRight {
     private volatile State state;
     /** Written by the node loop, read by any thread. */
     private volatile long token;
+    /** These three are written by the node loop, and read by any thread. The last two are those of {@link Start}, until the log is cleared. */
+    private volatile RepairStep step;
+    private volatile boolean isMismatched;
+    private volatile long lastChange;
     /** Whether this member has known no other voter since its loss. Written by the node loop, read by any thread. */
     private volatile boolean wasAlone;
     /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
@@ -134,11 +140,14 @@ public final class VotingRight {
         this.isCoveredByLoss = isCoveredByLoss;
         this.bindings = bindings;
         token = start.token();
-        state = losses.has(group) || start.lacksState() ? State.LOST_DATA : State.ASKING;
+        state = losses.has(group) || start.isMismatched() ? State.LOST_DATA : State.ASKING;
         wasAlone = start.mayHaveLed();
         hadEntries = Generations.isPastStart(start.log());
         storedBinding = bindings.of(start.member());
         startIndex = membership.get().index();
+        step = state == State.LOST_DATA ? RepairStep.KEEPS_DATA : RepairStep.NONE;
+        isMismatched = start.isMismatched();
+        lastChange = start.lastChange();
         isShortfallKnown = losses.has(group);
         hasRecovered = losses.hasRecovered(group);
         if (isShortfallKnown && !isLeftBehind()) {
@@ -165,6 +174,25 @@ public final class VotingRight {
 
     public State state() {
         return state;
+    }
+
+    /** Whether this member has a loss. It then answers no stale read. */
+    public boolean hasLoss() {
+        return state == State.LOST_DATA;
+    }
+
+    public RepairStep step() {
+        return step;
+    }
+
+    /** Whether the log on the disk does not continue the state. Memory then has only the state's position. */
+    public boolean isMismatched() {
+        return isMismatched;
+    }
+
+    /** Whether this member has more than an empty group, if its log in memory ends at {@code last}. */
+    public boolean hasData(EntryId last) {
+        return isMismatched || (last.index() > 0 && !Generations.isEmptyStart(last));
     }
 
     public boolean votes() {
@@ -206,8 +234,8 @@ public final class VotingRight {
         return state == State.LOST_DATA ? 0 : bindings.ownLogId();
     }
 
-    /** Whether this member only lacks its state. It has lost no promise, so the disk records no loss until a leader replaces the log. */
-    boolean onlyLacksState() {
+    /** Whether only the mismatch keeps this member from voting. The right files cure that, so the disk records no loss before the demotion. */
+    boolean isOnlyMismatched() {
         return state == State.LOST_DATA && !losses.has(group);
     }
 
@@ -218,7 +246,7 @@ public final class VotingRight {
 
     /** Whether this member has applied all changes of membership that were committed when it started. */
     boolean knowsMembers() {
-        return membership.get().index() >= start.lastChange();
+        return membership.get().index() >= lastChange;
     }
 
     /** Whether this member is the only voter, as far as it knows. */
@@ -272,7 +300,9 @@ public final class VotingRight {
     private void checkBinding() {
         Binding binding = bindings.of(start.member());
         if (state == State.LOST_DATA) {
-            if (binding.ends(token, membership.get().index()) && !isLeftBehind()) {
+            if (step == RepairStep.CATCHES_UP && binding.ends(token, membership.get().index())
+                    && !isLeftBehind()) {
+                step = RepairStep.NONE;
                 hasRecovered = true;
                 wasUnderRepair = true;
                 bindings.claim(binding);
@@ -290,6 +320,51 @@ public final class VotingRight {
                         + " different data directory, so this directory is out of date");
             }
         }
+    }
+
+    /** Begins to set the old data aside if {@code committed} is this loss's demotion. Returns whether it did. */
+    boolean maybeBeginRepair(Binding committed) {
+        if (step != RepairStep.KEEPS_DATA || committed.token() != token || isLeftBehind()) {
+            return false;
+        }
+        losses.add(group); // A crash may leave a part of the old data.
+        step = RepairStep.SETS_ASIDE;
+        return true;
+    }
+
+    /** Records that the member has given up its old log and its old state. */
+    public void logCleared() {
+        isMismatched = false;
+        lastChange = 0;
+        wasAlone = false;
+        hadEntries = false;
+        step = RepairStep.AWAITS_SNAPSHOT;
+        report();
+    }
+
+    /**
+     * Whether this member may take a leader's {@code snapshot}. After a loss, only a leader that has the demotion may replace the state.
+     * Another one may lead another history.
+     */
+    public boolean admits(Snapshot snapshot) {
+        RepairStep now = step;
+        if (now != RepairStep.AWAITS_SNAPSHOT) {
+            return !now.hasOldLog();
+        }
+        try {
+            return Binding.ofSnapshot(snapshot.data()).getOrDefault(start.member(), Binding.NONE)
+                    .token() == token;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Like {@link #advance}, once the state machine has a leader's snapshot. */
+    public void restored() {
+        if (step == RepairStep.AWAITS_SNAPSHOT) {
+            step = RepairStep.CATCHES_UP;
+        }
+        advance();
     }
 
     /** Ends the loss {@code savedToken}, now that the log's new ID is durable. */
@@ -414,7 +489,7 @@ public final class VotingRight {
             return;
         }
         if (state == State.LOST_DATA) {
-            if (onlyLacksState()) {
+            if (isOnlyMismatched()) {
                 losses.add(group);
             }
             return;
@@ -423,6 +498,7 @@ public final class VotingRight {
         wasAlone = isAlone();
         hadEntries |= state != State.ASKING;
         losses.add(group);
+        step = RepairStep.KEEPS_DATA;
         state = State.LOST_DATA;
         if (wasAlone) {
             log(Level.ERROR,
@@ -445,11 +521,12 @@ public final class VotingRight {
 
     /**
      * Ends a loss without a repair, after {@link LossScope#declareNew}. The member asks its peers again, so a promise that one of them
-     * remembers still proves a loss.
+     * remembers still proves a loss. A state that the log does not continue still needs a repair.
      */
     public void declaredNew() {
-        if (state == State.LOST_DATA) {
+        if (step == RepairStep.KEEPS_DATA && !isMismatched) {
             state = State.ASKING;
+            step = RepairStep.NONE;
             isShortfallKnown = false;
             wasUnderRepair = false;
             answered.clear();

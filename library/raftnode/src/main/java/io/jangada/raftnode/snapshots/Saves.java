@@ -327,6 +327,12 @@ public final class Saves {
         return kept == null ? 0 : kept.bytes();
     }
 
+    /** Stops using all sets, and deletes none, because a repair sets them aside. */
+    void giveUp() {
+        last.set(null);
+        leftovers.clear();
+    }
+
     /** Lets no further set count. */
     void close() {
         isClosed.set(true);

@@ -22,6 +22,8 @@ final class SnapshotRoom {
     private final @Nullable SaveHealth saves;
     /** Written by the threads that receive, read by any thread. */
     private volatile @Nullable Refusal refusal;
+    /** Written by the node loop, read by the threads that receive. */
+    private volatile boolean hasOldState;
 
     SnapshotRoom(SnapshotStore store, AppliedIndex applied, boolean isPersistent,
             @Nullable SaveHealth saves) {
@@ -43,7 +45,7 @@ final class SnapshotRoom {
                 : null;
         boolean isKnown = saves == null || isStream || manifest != null;
         long neededBytes = offer.totalBytes();
-        if (isStream && isPersistent && (applied.index() > 0 || saves != null)) {
+        if (isStream && isPersistent && (applied.index() > 0 || hasOldState || saves != null)) {
             neededBytes += offer.totalBytes(); // The restore unpacks it beside the present state.
         }
         if (saves != null && isKnown) {
@@ -61,6 +63,11 @@ final class SnapshotRoom {
             refusal = null;
         }
         return isKnown;
+    }
+
+    /** Called before a repair gives up the state, which keeps its space until the restore. */
+    void keepsOldState() {
+        hasOldState = applied.index() > 0;
     }
 
     /** The last refusal, unless the member has caught up without that snapshot. */

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,8 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final GroupPeers peers;
     private final Agreement agreement;
     private final Bindings bindings;
+    /** Whether this member waits for a repair, and so must neither write nor delete a snapshot. Thread-safe. */
+    private final BooleanSupplier keepsData;
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
     private final @Nullable FileSets sets;
@@ -125,7 +128,9 @@ public final class Snapshots implements GroupPart, SnapshotSource {
 
     public Snapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Shared host,
             @Nullable FileSets sets, @Nullable WorkingState<?> working, boolean isPersistent,
-            AppliedIndex applied, GroupPeers peers, Agreement agreement, Bindings bindings) {
+            AppliedIndex applied, GroupPeers peers, Agreement agreement, Bindings bindings,
+            BooleanSupplier keepsData) {
+        this.keepsData = keepsData;
         this.group = group;
         this.inbox = inbox;
         this.effects = effects;
@@ -195,7 +200,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void deleteBefore(long index) {
-        if (!store.hasBefore(group.id(), index)) {
+        if (!store.hasBefore(group.id(), index) || keepsData.getAsBoolean()) {
             return;
         }
         fileWork.execute(() -> {
@@ -304,9 +309,14 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     /**
-     * Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress.
+     * Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress,
+     * or the member waits for a repair.
      */
     public boolean makeDurable() {
+        if (keepsData.getAsBoolean()) {
+            timing.clear();
+            return false;
+        }
         if (busy) {
             return false;
         }
@@ -334,6 +344,11 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     }
 
     private void serveRequests() {
+        if (keepsData.getAsBoolean() || applied.index() == 0) {
+            waiting.forEach(call -> call.result().completeExceptionally(new IllegalStateException(
+                    "cannot take a snapshot: the member has lost data; wait until a leader has repaired it")));
+            waiting.clear();
+        }
         if (!waiting.isEmpty()) {
             countedFrom = applied.index();
             if (isFileDeferred) { // Otherwise, endless requests would keep a member waiting.
@@ -520,6 +535,22 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         // The state machine takes a set of files over, so only a stream can be sent on. A directory state sends its save.
         outgoing.replace(saves == null && taken instanceof StreamSnapshot stream ? stream : null);
         return taken;
+    }
+
+    /** Whether no snapshot is being made or restored. */
+    public boolean isAtRest() {
+        return !busy && !writing && restore == null;
+    }
+
+    /** Gives up the snapshots that this member sends or has received, because a repair replaces its state. It must be {@linkplain #isAtRest at rest}. */
+    public void clear() {
+        incoming.stop();
+        outgoing.replace(null);
+        room.keepsOldState();
+        timing.clear();
+        failures.stateSaved();
+        stateFailed = false;
+        madeIndex = 0;
     }
 
     public boolean isRestoring() {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * the disk shows                                                  the member
  * a state or a save, whose last entry the log has                 resumes with it
- * a state or a save that contradicts the log                      refuses to start
+ * a state or a save that contradicts the log                      refuses to start, or waits if it has a loss
  * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
  * a snapshot whose last entry the log has                         restores it
  * a log that begins after a state that is missing                 waits
@@ -62,6 +62,7 @@ public final class StartCheck {
     /** The intact streams from the log's mark on, and the older ones of a later term, if the log lacks their last entries. */
     private final List<Listed> unmatched = new ArrayList<>();
     private final StateLoader loader;
+    private boolean hasUnusedState;
 
     /**
      * What an open host knows about the group.
@@ -69,9 +70,10 @@ public final class StartCheck {
      * @param isDeclaredNew whether the application has just called {@code declareNew}
      * @param hasGroups whether the log has other groups
      * @param mayHaveLostIt whether this host is known to have lost data, which may include the group's log; any thread
+     * @param hasLoss whether the host has recorded that the group needs a repair
      */
     public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups,
-            BooleanSupplier mayHaveLostIt) {}
+            BooleanSupplier mayHaveLostIt, boolean hasLoss) {}
 
     /**
      * @param working null unless the state is a {@code DirectoryState}
@@ -116,15 +118,25 @@ public final class StartCheck {
     /** Instead of a {@link #plan}, if the log may belong to another volume than the state: prepares the state machine for a leader's snapshot. */
     public StartPlan.Loading withoutState() throws IOException {
         if (working == null) {
-            AppliedState _ = machine.recover();
+            hasUnusedState = machine.recover().index() > 0;
         }
         return loader::leave;
     }
 
+    /** Whether the state machine has a state in its own storage, although the group starts {@link #withoutState}. */
+    public boolean hasUnusedState() {
+        return hasUnusedState;
+    }
+
     private StartPlan fromState(AppliedState held) throws IOException {
-        LogMatching.require(log, held.last());
+        // A crash may leave the mark of a repair's snapshot beside the old state.
+        boolean isReplaced = hasLoss() && !LogMatching.covers(log, held.last())
+                && held.last().term() != 0;
+        if (!isReplaced) {
+            LogMatching.require(log, held.last());
+        }
         checkGeneration(held);
-        if (held.index() <= lastIndex) {
+        if (held.index() <= lastIndex && !isReplaced) {
             return StartPlan.resume(held, () -> loader.keep(held));
         }
         if (hasLostQueuedMark(held)) {
@@ -236,6 +248,10 @@ public final class StartCheck {
                 : join;
     }
 
+    private boolean hasLoss() {
+        return host != null && host.hasLoss();
+    }
+
     private boolean hasLog() {
         return mark.index() > 0 || !log.hardState().isEmpty();
     }
@@ -297,7 +313,8 @@ public final class StartCheck {
         long term = log.hardState().term();
         int range = Generations.range(held.last().term());
         // A member that has lost all may have moved on from the beginning of a group: see Fence.
-        boolean hasMovedOn = Generations.isEmptyStart(mark) && held.last().equals(mark);
+        boolean hasMovedOn = Generations.isEmptyStart(held.last())
+                && (held.last().equals(mark) || (mark.index() == 0 && hasLoss()));
         boolean isSuperseded = Generations.supersedes(term, new EntryId(mark.term(), lastIndex));
         if (held.index() > 0 && !hasMovedOn && !isSuperseded && range < Generations.range(term)) {
             throw new IOException("group " + config.group()

@@ -8,6 +8,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -48,6 +49,8 @@ public final class WorkingState<R> {
     private @Nullable Saves saves;
     /** Whether the last save may replace the application's data. */
     private boolean mayLoad;
+    /** Whether this start has replaced the application's data. */
+    private boolean isLoaded;
     private Data dataIfUntold = Data.UNKNOWN;
     /** Written by the thread that starts the group, and cleared by the first load. Read by any thread. */
     private volatile @Nullable Hold hold;
@@ -86,6 +89,7 @@ public final class WorkingState<R> {
         saves = next;
         mayLoad = false;
         hold = null;
+        isLoaded = false;
     }
 
     public Saves saves() {
@@ -187,6 +191,7 @@ public final class WorkingState<R> {
         listener.loading();
         try {
             state.load(copy.state());
+            isLoaded = true;
             blankNames = namesIfBlank(copy);
         } catch (Exception own) {
             throw new IOException("the state machine's load() failed"
@@ -243,6 +248,40 @@ public final class WorkingState<R> {
             }
         }
         return save;
+    }
+
+    /**
+     * Gives {@code keeper} a save of the application's data, if this start has not loaded it. Returns false if there is none to keep.
+     *
+     * @param hasRun whether the host has any file of the group. Otherwise a state that can neither tell of its data nor save it is like
+     *     that of a new member
+     */
+    boolean maybeSaveUnloaded(boolean hasRun, Saves.Loader keeper) throws IOException {
+        Data data = isLoaded ? Data.NONE : data();
+        if (data == Data.NONE) {
+            return false;
+        }
+        SaveCall call;
+        try {
+            call = callSave(newScratch());
+        } catch (IOException failed) {
+            if (data == Data.UNKNOWN && !hasRun && !(failed instanceof DiskFullException)) {
+                return false;
+            }
+            throw new IOException(failed.getMessage()
+                    + ". The host has called it before any load, because DirectoryState.hasData "
+                    + (data == Data.SOME ? "returns true" : "is not implemented"), failed);
+        }
+        try {
+            if (call.awaitEnd().isEmpty() && call.isBlank()) {
+                return false;
+            }
+            keeper.load(call.await().withChecksums(saves()::isClosed));
+            call.checkComplete();
+            return true;
+        } finally {
+            call.delete();
+        }
     }
 
     /** Deletes {@code scratch} if the call fails. */

@@ -80,6 +80,12 @@ public final class Agreement {
         }
     }
 
+    /** Drops what the old entries have agreed, because a repair gives them up. For the thread that applies. */
+    public void clear() {
+        agreed.set(null);
+        appliedId = 0;
+    }
+
     /** The version that each member must know. */
     public int version() {
         Stamp now = agreed.get();

@@ -131,6 +131,11 @@ public final class Bindings {
         members.forEach(member -> learn(member, new Binding(at, 0, 0, false)));
     }
 
+    /** Drops all but the {@code demotion} of {@code member}, whose old log may stem from another history. */
+    public synchronized void keepOnly(long member, Binding demotion) {
+        set(EntryId.ZERO, Map.of(member, demotion));
+    }
+
     private void set(EntryId own, Map<Long, Binding> byMember) {
         table = file.put(group, own, byMember);
     }

@@ -79,6 +79,9 @@ public sealed interface GroupEffect {
     /** Drop the snapshots from which a log that begins at {@code firstIndex} does not continue. */
     record DropSnapshots(long firstIndex) implements GroupEffect {}
 
+    /** Remove the log from the disk, the storage and the core, and give up the state. */
+    record ClearLog() implements GroupEffect {}
+
     /** Tell each {@link GroupPart} of a new leader; 0 for none. */
     record FollowLeader(long leader) implements GroupEffect {}
 

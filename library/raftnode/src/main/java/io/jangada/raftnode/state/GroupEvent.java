@@ -26,6 +26,7 @@ import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.TransferResult;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.loops.ApplyWaits;
+import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.trace.internal.Inside;
@@ -231,6 +232,9 @@ public sealed interface GroupEvent {
     /** The peers' answers have changed this member's {@code VotingRight}. */
     record VotingRightChanged(boolean votes) implements FromPeers, Quiet, EvenIfStopped {}
 
+    /** The answer of {@code peer} shows that the group has committed this member's {@code demotion}. */
+    record Demoted(long peer, Binding demotion) implements FromPeers {}
+
     /** {@code peer} has refused the entries after {@code index}, where the log begins. */
     record StartRefused(long peer, long index) implements FromPeers {}
 
@@ -290,6 +294,9 @@ public sealed interface GroupEvent {
     /** The state has reached the leader's snapshot. The state machine has restored it, unless it had all of its entries. */
     record Restored(AppliedState at, boolean hasReplacedState) implements FromApply {}
 
+    /** The apply loop has given up the state, and takes any snapshot. */
+    record StateCleared() implements FromApply {}
+
     /** The host has checked the progress of the apply loop. It {@code sharesThreads} if the host has other groups. */
     record ApplyChecked(ApplyWaits.Wait waited, boolean sharesThreads)
             implements
@@ -340,6 +347,9 @@ public sealed interface GroupEvent {
 
     /** An attempt to store the bindings has ended. They end the loss {@code token}; 0 stands for none. */
     record BindingsSaved(long token, boolean isDurable) implements Reminder {}
+
+    /** An attempt to set this member's old data aside has ended; without a failure, the data may be given up. */
+    record SetAsideEnded(@Nullable Exception failure) implements Reminder {}
 
     record CommitNoticesDue() implements Reminder {}
 

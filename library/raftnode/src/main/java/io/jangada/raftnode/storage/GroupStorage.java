@@ -352,14 +352,24 @@ public final class GroupStorage implements Storage {
      */
     public void applySnapshot(Snapshot received) throws SnapshotOutOfDateException {
         memory.applySnapshot(received);
+        beginAfter(received.id());
+    }
+
+    /** Removes the whole log. The term and the vote stay. */
+    public void clear() {
+        memory.clear();
+        beginAfter(EntryId.ZERO);
+    }
+
+    private void beginAfter(EntryId start) {
         count();
-        applied = received.index();
-        lastTerm = received.id().term();
+        applied = start.index();
+        lastTerm = start.term();
         terms.clear();
-        terms.put(received.index(), lastTerm);
+        terms.put(start.index(), lastTerm);
         confChanges.clear();
         sizes.truncate(0);
-        firstIndex = received.index() + 1;
+        firstIndex = start.index() + 1;
         pages.dropTo(Long.MAX_VALUE);
     }
 }

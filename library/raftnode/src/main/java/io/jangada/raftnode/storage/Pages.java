@@ -39,6 +39,10 @@ public final class Pages {
         return loaded.stream().flatMap(List::stream).mapToLong(entry -> entry.data().size()).sum();
     }
 
+    public boolean isReading() {
+        return !wanted.isEmpty();
+    }
+
     /** Whether a page has the entry at {@code index}. If not, asks for one. */
     boolean maybeLoad(long index) {
         if (page(index) != null) {

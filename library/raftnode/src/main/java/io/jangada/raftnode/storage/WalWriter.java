@@ -64,7 +64,7 @@ public final class WalWriter {
 
     private record MarkJob(WalClient client, SnapshotMark mark) implements ClientJob {}
 
-    private record ResetJob(WalClient client, SnapshotMark mark) implements ClientJob {}
+    private record ResetJob(WalClient client, HardState hardState) implements ClientJob {}
 
     private record CommitJob(WalClient client, HardState hardState) implements ClientJob {}
 
@@ -230,9 +230,9 @@ public final class WalWriter {
         submit(new MarkJob(client, mark));
     }
 
-    /** Queues the removal of the group's entries. Its log then begins after {@code mark}. The term and the vote stay. */
-    public void reset(WalClient client, SnapshotMark mark) {
-        submit(new ResetJob(client, mark));
+    /** Queues the removal of the group's whole log. Only {@code hardState} stays. */
+    public void reset(WalClient client, HardState hardState) {
+        submit(new ResetJob(client, hardState));
     }
 
     /** Whether the log had a group when it was opened, or {@link #writeNow} has written one since. Any thread. */
@@ -388,13 +388,9 @@ public final class WalWriter {
                 wal.mark(client.group(), mark);
                 forceNeeded = true;
             }
-            case ResetJob(WalClient client, SnapshotMark mark) -> {
-                force(); // A newer term may be in the buffer.
-                HardState last = stored(client.group()).hardState();
+            case ResetJob(WalClient client, HardState hardState) -> {
                 wal.reset(client.group());
-                wal.mark(client.group(), mark);
-                wal.append(client.group(), new HardState(last.term(), last.vote(), mark.index()),
-                        List.of());
+                wal.append(client.group(), hardState, List.of());
                 forceNeeded = true;
             }
             case CommitJob(WalClient client, HardState hardState) -> {

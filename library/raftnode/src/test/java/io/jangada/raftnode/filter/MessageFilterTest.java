@@ -81,9 +81,12 @@ class MessageFilterTest {
             first-entries   | empty SENDER_CONFIRMS_LIST       | pass
             first-entries   | empty SENDER_CONFIRMS_LIST -SENDER_ANSWERED | drop unchecked-member-list
             first-entries   | empty SENDER_DENIES_LIST         | rewrite needs-snapshot
-            first-entries   | empty SENDER_CONFIRMS_LIST LOST_DATA | rewrite needs-snapshot
-            first-entries   | empty LIST_CONFIRMED LOST_DATA   | pass
-            first-entries   | LOST_DATA                        | pass
+            heartbeat       | HAS_OLD_LOG KEEPS_DATA           | drop awaits-repair
+            campaign        | HAS_OLD_LOG KEEPS_DATA           | drop awaits-repair
+            heartbeat       | HAS_OLD_LOG KEEPS_DATA ON_ITS_OWN | drop other-history
+            first-entries   | HAS_OLD_LOG empty LIST_CONFIRMED | drop awaits-repair
+            heartbeat       | HAS_OLD_LOG empty                | rewrite unproven-commit
+            append          | AWAITS_SNAPSHOT                  | rewrite needs-snapshot
             heartbeat       | healthy                          | pass
             heartbeat       | empty                            | rewrite unproven-commit
             snapshot        | healthy                          | drop no-snapshot-file
@@ -103,7 +106,6 @@ class MessageFilterTest {
             SENDER_REFUSED   | true  | drop refused-run
             ON_ITS_OWN       | true  | drop other-history
             later-generation | true  | drop other-generation
-            LOST_DATA empty  | true  | pass
             MAY_BE_DISOWNED  | true  | drop may-be-stray
             SENDER_MAY_PROVE_LOSS       | true | drop may-be-stray
             SENDER_MAY_PROVE_LOSS empty | true | pass
@@ -118,6 +120,11 @@ class MessageFilterTest {
     void voteOfAReplacedLogStillTellsWhatIsCommitted() {
         assertThat(rewritten(message("vote"), "replaced"))
                 .isEqualTo(new Message.VoteResponse(2, 1, 5, false, LAST));
+    }
+
+    @Test
+    void memberThatAwaitsItsSnapshotTakesNoEntries() {
+        assertThat(rewritten(message("append"), "AWAITS_SNAPSHOT")).isEqualTo(message("probe"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
@@ -14,6 +15,7 @@ import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.Bindings;
@@ -276,7 +278,9 @@ class VotingRightTest {
     @Test
     void bindingEndsALossOnlyOnceItIsAppliedAndTheIdIsDurable() {
         right.lost("a run");
-        bindings.learn(1, new Binding(new EntryId(6, 101), 101, right.token(), true));
+        var demotion = new Binding(new EntryId(6, 101), 101, right.token(), true);
+        maybeReplaceData(demotion);
+        bindings.learn(1, demotion);
         right.advance();
         assertThat(right.state()).isEqualTo(VotingRight.State.LOST_DATA);
 
@@ -289,6 +293,39 @@ class VotingRightTest {
         right.bindingsSaved(right.token());
         assertThat(right.votes()).isTrue();
         assertThat(right.logId()).isEqualTo(101);
+    }
+
+    @Test
+    void oldStateBeyondTheDemotionEndsNoLoss() {
+        right.lost("a run");
+        var demotion = new Binding(new EntryId(6, 20), 20, right.token(), true);
+        bindings.learn(1, demotion);
+        right.advance();
+        assertThat(right.step()).isEqualTo(RepairStep.KEEPS_DATA);
+
+        assertThat(right.maybeBeginRepair(demotion)).isTrue();
+        right.logCleared();
+        right.advance();
+        assertThat(right.hasLoss()).isTrue();
+    }
+
+    @Test
+    void onlyASnapshotWithTheDemotionReplacesTheState() {
+        right.lost("a run");
+        var demotion = new Binding(new EntryId(6, 20), 20, right.token(), true);
+        assertThat(right.admits(snapshotWith(demotion))).isFalse();
+
+        assertThat(right.maybeBeginRepair(demotion)).isTrue();
+        assertThat(right.admits(snapshotWith(demotion))).isFalse();
+
+        right.logCleared();
+        assertThat(right.admits(snapshotWith(demotion))).isTrue();
+        assertThat(right.admits(snapshotWith(Binding.NONE))).isFalse();
+    }
+
+    private Snapshot snapshotWith(Binding own) {
+        return new Snapshot(new EntryId(6, 30), membership.confState(),
+                MemberAddresses.encode(List.of(Binding.carrier(Map.of(1L, own)))));
     }
 
     @Test
@@ -307,10 +344,19 @@ class VotingRightTest {
     /** Applies and stores an entry that binds the member to the log with the loss {@code token}. */
     private void bind(long token) {
         long index = membership.index() + 1;
-        bindings.learn(1, new Binding(new EntryId(6, index), index, token, true));
+        var demotion = new Binding(new EntryId(6, index), index, token, true);
+        maybeReplaceData(demotion);
+        bindings.learn(1, demotion);
         membership = AppliedMembership.of(index, membership.confState());
         right.advance();
         right.bindingsSaved(token);
+    }
+
+    private void maybeReplaceData(Binding demotion) {
+        if (right.maybeBeginRepair(demotion)) {
+            right.logCleared();
+            right.restored();
+        }
     }
 
     /** Lets the member recover on a slow disk. Returns the tasks that still wait for that disk. */

@@ -1,0 +1,168 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.snapshots;
+
+import io.jangada.raft.model.Entry;
+import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.protocol.internal.LogMatching;
+import io.jangada.raftnode.storage.SetAside;
+import io.jangada.wal.SnapshotStore;
+import io.jangada.wal.SnapshotWriter;
+import io.jangada.wal.StoredGroup;
+import io.jangada.wal.Wal;
+import io.jangada.wal.WalConfig;
+import io.jangada.wal.WalIdentity;
+import io.jangada.wal.disk.Disk;
+import io.jangada.wal.disk.DiskFullException;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets the data of a group aside, before a repair replaces it. The {@linkplain SetAside folder} is the directory of a host that has only
+ * this group, so the usual tools read it:
+ *
+ * <pre>
+ * wal/        a copy of the group's log, because the host's WAL has other groups too
+ * snap/       the snapshots and saves; for a state machine with its own storage, a new snapshot of that storage
+ * transfers/  the earlier snapshots of such a state machine
+ * state/      a save of a DirectoryState that this start has not loaded; otherwise its last save and the log have all its data
+ * </pre>
+ *
+ * The copies come first, in a draft that gets the folder's name when it is durable. So a full disk or a crash leaves no incomplete folder,
+ * and no file moves before the copies are complete. Immutable.
+ *
+ * @param working null unless the state is a {@code DirectoryState}
+ * @param isStopped whether to give up; thread-safe
+ */
+public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity identity,
+        WalConfig config, @Nullable WorkingState<?> working, BooleanSupplier isStopped) {
+    private static final long PAGE_BYTES = 4 << 20;
+    private static final long SEGMENT_BYTES_MIN = 16 << 10;
+
+    /** Whether the application's data must stay in place, because it may never have belonged to a group. Any thread. */
+    public boolean isHeld() {
+        return working != null && working.hold()
+                .filter(hold -> !hold.yieldsToLeader().getAsBoolean()).isPresent();
+    }
+
+    /**
+     * Returns the new folder; empty if the member has nothing to keep. No snapshot may be in progress. With a {@code DirectoryState}, only
+     * the state machine's thread may call this. Blocks.
+     *
+     * @param hasData false if the log and the snapshots are those of an empty group
+     * @param state null unless the state machine has its own storage, with data
+     * @throws DiskFullException if the copies would not leave room for the log of the other groups
+     */
+    public Optional<SetAside.Folder> setAside(boolean hasData, @Nullable StateSnapshot state)
+            throws IOException {
+        SetAside aside = directory.setAside();
+        SetAside.Folder folder = aside.newFolder(log.group(), SetAside.Reason.REPAIR);
+        Path draft = aside.directory().resolve("draft-" + Long.toUnsignedString(log.group()));
+        FileSets.deleteOrLog(disk(), draft); // Left by a crash.
+        boolean hasCopies;
+        try {
+            hasCopies = copyTo(draft, hasData, state);
+            if (hasCopies) {
+                disk().rename(draft, folder.path());
+                disk().syncDirectory(aside.directory());
+            }
+        } finally {
+            FileSets.deleteOrLog(disk(), draft);
+        }
+        boolean hasMoved = hasData && moveSnapshots(folder, state == null ? "snap" : "transfers");
+        return hasCopies || hasMoved ? Optional.of(folder) : Optional.empty();
+    }
+
+    private boolean copyTo(Path draft, boolean hasData, @Nullable StateSnapshot state)
+            throws IOException {
+        boolean hasLog = hasData && log.lastIndex() > 0;
+        if (hasLog) {
+            copyLog(draft.resolve("wal"));
+        }
+        if (state != null) {
+            copyState(state, draft.resolve("snap"));
+        }
+        boolean hasFiles = working != null && working.maybeSaveUnloaded(
+                hasLog || working.saves().exist(), save -> copySave(save, draft));
+        return hasLog || state != null || hasFiles;
+    }
+
+    private void copyLog(Path target) throws IOException {
+        long segmentBytes = Math.clamp(log.bytes() / 4, SEGMENT_BYTES_MIN,
+                WalConfig.DEFAULT.segmentBytes());
+        requireRoom(log.bytes() + 2 * segmentBytes);
+        long last = LogMatching.lastIndex(log);
+        try (Wal copy = Wal.openLazily(disk(), target, config.withSegmentBytes(segmentBytes),
+                identity, Runnable::run)) {
+            copy.mark(log.group(), log.mark());
+            for (long next = log.mark().index() + 1; next <= last;) {
+                checkRunning();
+                List<Entry> page = log.read(next, PAGE_BYTES);
+                copy.append(log.group(), HardState.EMPTY, page);
+                copy.force();
+                next = page.getLast().index() + 1;
+            }
+            copy.append(log.group(), log.hardState(), List.of());
+            copy.force();
+        }
+    }
+
+    private void copyState(StateSnapshot state, Path target) throws IOException {
+        AppliedState at = state.at();
+        try (SnapshotStore store = SnapshotStore.open(disk(), target, identity, 1);
+                SnapshotWriter file = store.begin(log.group(), at.last(), at.confState(),
+                        SnapshotStore.LOG_RESERVE_BYTES)) {
+            state.writeTo(new FilterOutputStream(file) {
+                @Override
+                public void write(byte[] bytes, int from, int count) throws IOException {
+                    checkRunning();
+                    file.write(bytes, from, count);
+                }
+            });
+            file.commit();
+        }
+    }
+
+    /* A copy, because the save may have links to files that the next load changes. */
+    private void copySave(FileTree save, Path target) throws IOException {
+        requireRoom(save.bytes(_ -> true));
+        disk().createDirectories(target);
+        save.copyTo(disk(), target, Set.of()).force();
+        disk().syncDirectory(target);
+    }
+
+    private boolean moveSnapshots(SetAside.Folder folder, String name) throws IOException {
+        checkRunning();
+        if (working != null) {
+            working.saves().giveUp();
+        }
+        return directory.moveAll(new SetAside.Folder(disk(), folder.path().resolve(name),
+                folder.group(), folder.number(), folder.reason()));
+    }
+
+    private void requireRoom(long bytes) throws IOException {
+        long neededBytes = bytes + SnapshotStore.LOG_RESERVE_BYTES;
+        long freeBytes = directory.store().freeBytes();
+        if (neededBytes > freeBytes) {
+            throw new DiskFullException(SaveSpace.shortage("copy it", neededBytes, freeBytes));
+        }
+    }
+
+    private void checkRunning() throws InterruptedIOException {
+        if (isStopped.getAsBoolean()) {
+            throw new InterruptedIOException("the group has stopped");
+        }
+    }
+
+    private Disk disk() {
+        return directory.disk();
+    }
+}
