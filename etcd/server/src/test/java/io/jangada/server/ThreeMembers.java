@@ -79,7 +79,7 @@ final class ThreeMembers implements AutoCloseable {
         }
     }
 
-    private ServerConfig config(int member, CorruptionConfig corruption) throws Exception {
+    ServerConfig config(int member, CorruptionConfig corruption) throws Exception {
         return change.apply(ServerConfig.builder("m" + member, directory(member))
                 .listenClientUrls(clientUrls.get(member))
                 .advertiseClientUrls(NOBODYS_URL)

@@ -67,6 +67,10 @@ final class Admission {
     /** The reason among the {@link Restrictions}, which also end an open stream. */
     @Nullable
     Status restriction() {
+        if (member.hasLoss() && (method.onCorrupt() == ApiMethod.OnCorrupt.NO
+                || method.onStandby() == ApiMethod.OnStandby.FILLED)) {
+            return EtcdError.NO_LEADER.status(); // Clients retry this error on another member.
+        }
         Status ofStandby = refusalOfStandby();
         return ofStandby == null && member.isCorrupt()
                 && method.onCorrupt() == ApiMethod.OnCorrupt.NO

@@ -15,6 +15,9 @@ public interface MemberState {
     /** Whether a CORRUPT alarm is raised for the member. */
     boolean isCorrupt();
 
+    /** Whether the member has lost data, and no leader has replaced its state yet. */
+    boolean hasLoss();
+
     StandbyRecord standby();
 
     /** Whether authentication is on. */

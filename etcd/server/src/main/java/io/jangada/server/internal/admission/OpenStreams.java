@@ -43,7 +43,8 @@ public final class OpenStreams {
         return isDraining;
     }
 
-    void endRestricted() {
+    /** Ends the calls that the member no longer serves in its present state. */
+    public void endRestricted() {
         all().forEach(AdmittedCall::endIfRestricted);
     }
 
@@ -64,6 +65,9 @@ public final class OpenStreams {
             int missedBefore) {
         loop.schedule(() -> {
             int missed = hasLeader.getAsBoolean() ? 0 : missedBefore + 1;
+            if (missed > 0) {
+                endRestricted(); // A member that finds a loss forgets its leader.
+            }
             if (missed >= TIMEOUTS_WITHOUT_LEADER_MAX) {
                 all().forEach(AdmittedCall::endIfLeaderIsRequired);
             }

@@ -26,6 +26,11 @@ public record ServingMember(LocalMember member, Restrictions restrictions, AuthS
     }
 
     @Override
+    public boolean hasLoss() {
+        return member.hasLoss();
+    }
+
+    @Override
     public StandbyRecord standby() {
         return restrictions.standby();
     }

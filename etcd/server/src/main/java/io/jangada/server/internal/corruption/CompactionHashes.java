@@ -68,6 +68,11 @@ final class CompactionHashes {
         });
     }
 
+    /** Forgets all hashes, because a snapshot has replaced the state. After a repair, they may be those of another history. */
+    void clear() {
+        hashes.clear();
+    }
+
     /** The hash of {@code revision}, possibly not yet complete; empty if the history was not compacted there recently. */
     Optional<CompletableFuture<KvHash>> find(long revision) {
         return Optional.ofNullable(hashes.get(revision));

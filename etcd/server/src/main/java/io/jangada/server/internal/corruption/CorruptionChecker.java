@@ -200,6 +200,14 @@ public final class CorruptionChecker {
         }
     }
 
+    /** A snapshot has replaced the state. Apply loop. */
+    public void restored() {
+        Started present = started;
+        if (present != null) {
+            present.hashes.clear();
+        }
+    }
+
     /**
      * The hash that HashKV gave for {@code revision} before the history was compacted there, possibly not yet complete. Empty if there was
      * no such compaction recently. Any thread.

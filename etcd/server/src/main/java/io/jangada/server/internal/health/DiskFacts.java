@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,7 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
     static final Duration HANGING_FORCE = Duration.ofSeconds(5);
     private static final long ROOM_BYTES_MIN = 1L << 30;
     private static final int ROOM_PERCENT_MIN = 5;
+    private static final int LISTED_MAX = 5;
     private static final String MAKE_ROOM = "Free up disk space, but do not delete the member's log or database"
             + " files. Check usage with df, df -i and quota.";
 
@@ -79,10 +81,13 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
         if (!setAside.isEmpty()) {
             found.add(Finding.warning(Check.DATA, name
                     + " has set aside corrupt or outdated data: "
-                    + setAside.getFirst()
-                    + (setAside.size() == 1 ? "" : " and " + (setAside.size() - 1) + " more"),
+                    + setAside.stream().limit(LISTED_MAX).map(Path::toString)
+                            .collect(Collectors.joining(", "))
+                    + (setAside.size() <= LISTED_MAX
+                            ? ""
+                            : " and " + (setAside.size() - LISTED_MAX) + " more"),
                     "See the member's log for the reason, and check the disk. Once the member votes again and you"
-                            + " have confirmed that no writes are missing, delete *.corrupt and *.damaged."));
+                            + " have confirmed that no writes are missing, delete *.corrupt, *.damaged and member/snap/set-aside."));
         }
         return found;
     }

@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +58,7 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
         List<Path> directories = List.of(member.config().dataDir().resolve("member"),
                 member.config().walDir());
         return new Stored(store(member), standby(member), member.isLearner(), rooms(directories),
-                directories.stream().flatMap(one -> setAside(one).stream()).toList(), tls,
-                MissingFounders.of(member));
+                setAside(directories), tls, MissingFounders.of(member));
     }
 
     private static StoreFacts store(LocalMember member) {
@@ -94,12 +95,20 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
         return List.copyOf(bySize.values());
     }
 
-    private static List<Path> setAside(Path directory) {
+    /* The host's folders come first, because a damaged log may have many files. */
+    private static List<Path> setAside(List<Path> directories) {
+        Stream<Path> folders = list(directories.getFirst().resolve("snap/set-aside"),
+                name -> name.startsWith("group-")).stream();
+        return Stream.concat(folders, directories.stream().flatMap(one -> list(one,
+                name -> name.endsWith(".corrupt") || name.endsWith(".damaged")).stream())).toList();
+    }
+
+    private static List<Path> list(Path directory, Predicate<String> isWanted) {
         try (Stream<Path> files = Files.list(directory)) {
-            return files
-                    .filter(file -> file.toString().endsWith(".corrupt")
-                            || file.toString().endsWith(".damaged"))
-                    .sorted().toList();
+            return files.filter(file -> isWanted.test(String.valueOf(file.getFileName()))).sorted()
+                    .toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
         } catch (IOException | UncheckedIOException unreadable) {
             LOGGER.debug("health check failed to list a directory, skipping it directory={}",
                     directory, unreadable);

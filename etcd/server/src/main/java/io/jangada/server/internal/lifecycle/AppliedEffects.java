@@ -122,6 +122,8 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     @Override
     public void restored() {
         LOGGER.info("applied snapshot");
+        restrictions.streams().endRestricted(); // After a repair, a watcher's revisions may belong to another history.
+        corruption.restored();
         finish(store.compactRevision()); // The snapshot's member may not have finished its last compaction.
     }
 }

@@ -120,8 +120,8 @@ final class OpenData {
                 .ownHost(repair.open(tuning.host(home.equip(builder, shared.member()))));
     }
 
-    /** Passes the member list in the state on to the network. Any thread. */
-    void followMembers() {
+    /** Passes the member list in the state on to the network. Any thread; the lock keeps the lists in order. */
+    synchronized void followMembers() {
         try (ReadView view = store.view()) {
             home.followMembers(StateRepair.storedPeerUrls(view), Applier.applied(view).index());
         }

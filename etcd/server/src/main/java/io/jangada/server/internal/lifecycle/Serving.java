@@ -89,15 +89,21 @@ record Serving(SharedParts shared, OpenPorts ports, StartedGroup group,
     }
 
     private void open(ClientServices services) {
-        updateAddresses();
+        boolean hasLoss = group.member().hasLoss();
+        if (!hasLoss) {
+            updateAddresses();
+        }
         ports.registry().open(services.services());
         ports.console().serve(services.access(), parts.peers());
         long entryBytes = EntryMemory.ofHeap(shared.platform().sizes());
         new Publisher(group.member(), shared.platform().tuning().publishedEntryBytes(entryBytes),
-                this::published).start();
+                () -> published(hasLoss)).start();
     }
 
-    private void published() {
+    private void published(boolean wasRepaired) {
+        if (wasRepaired) {
+            updateAddresses();
+        }
         group.data().home().caughtUp();
         ports.clients().logServing();
         Readiness.await(group.member(), () -> {

@@ -13,6 +13,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.apply.Members;
@@ -42,6 +43,7 @@ public final class LocalMember {
     private final long memberId;
     private final MvccStore store;
     private final RaftNode<ApplyResult> node;
+    private final GroupInternals internals;
     private final EventLoop loop;
     private final Clock clock;
     private final Executor readers;
@@ -86,6 +88,7 @@ public final class LocalMember {
         this.memberId = memberId;
         this.store = store;
         this.node = node;
+        this.internals = GroupInternals.of(node);
         this.loop = loop;
         this.clock = clock;
         this.readers = readers;
@@ -135,6 +138,11 @@ public final class LocalMember {
             return Members.find(view, memberId)
                     .map(own -> own.getRaftAttributes().getIsLearner()).orElse(false);
         }
+    }
+
+    /** Whether this member has lost data, so that its store proves nothing. That ends before it votes again. */
+    public boolean hasLoss() {
+        return internals.hasLoss();
     }
 
     /** Whether the store has the name and client URLs that this member publishes. A member that has never served has not published them. */

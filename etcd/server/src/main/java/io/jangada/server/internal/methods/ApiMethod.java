@@ -68,7 +68,10 @@ public record ApiMethod(String name, Effect effect, Permission permission, Check
         FILLED
     }
 
-    /** Whether a member with a CORRUPT alarm serves the method. It serves what operators need; etcd also serves reads. */
+    /**
+     * Whether a member with a CORRUPT alarm serves the method. It serves what operators need; etcd also serves reads. A member that has lost
+     * data serves the same methods, except those that need a {@linkplain OnStandby#FILLED filled} store.
+     */
     public enum OnCorrupt {
         YES, NO
     }

@@ -112,9 +112,9 @@ public final class PeerSchemes {
                 listensWithTls || now.isTlsByAddress().containsValue(true));
     }
 
-    /** Takes the peer URLs of the member list, by member ID, as they are at the applied {@code index}. */
+    /** Takes the peer URLs of the member list, by member ID, as they are at the applied {@code index}. After a repair, it may fall. */
     public synchronized void follow(Map<Long, List<String>> peerUrls, long index) {
-        if (index >= membersIndex && !peerUrls.isEmpty()) {
+        if (!peerUrls.isEmpty()) {
             members = peerUrls;
             membersIndex = index;
             reconsider();

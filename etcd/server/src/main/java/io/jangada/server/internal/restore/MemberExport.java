@@ -101,7 +101,8 @@ public final class MemberExport {
             GroupExport log = host.applyWholeLog(DataDirectory.GROUP,
                     new Applier(store, identity.members(), new ApplyObserver() {}));
             try (ReadView view = store.view()) {
-                if (Applier.applied(view).index() == 0 || host.hasLostAll(DataDirectory.GROUP)) {
+                long applied = Applier.applied(view).index();
+                if (applied == 0 || (applied == 1 && host.hasLostAll(DataDirectory.GROUP))) {
                     throw new StartException(
                             "the member has no data yet, so there is nothing to save: check --wal-dir,"
                                     + " or use a different member's data directory");

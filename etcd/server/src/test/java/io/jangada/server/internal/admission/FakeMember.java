@@ -11,6 +11,7 @@ public final class FakeMember implements MemberState {
     final Restrictions restrictions = new Restrictions();
     boolean hasLeader = true;
     boolean isLearner;
+    boolean hasLoss;
     boolean checksPermissions;
     CompletableFuture<?> caughtUp = CompletableFuture.completedFuture(true);
     int readers;
@@ -33,6 +34,11 @@ public final class FakeMember implements MemberState {
     @Override
     public boolean isCorrupt() {
         return restrictions.isCorrupt();
+    }
+
+    @Override
+    public boolean hasLoss() {
+        return hasLoss;
     }
 
     @Override

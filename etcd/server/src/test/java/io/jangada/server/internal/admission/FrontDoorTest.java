@@ -196,6 +196,21 @@ class FrontDoorTest {
     }
 
     @Test
+    void memberWithALossShowsNoDataAndEndsItsWatches() {
+        monitorLeader();
+        var watch = call(WatchGrpc.getWatchMethod());
+
+        member.hasLoss = true;
+        member.hasLeader = false;
+        loops.runFor(Duration.ofMillis(1_100));
+
+        assertThat(end(watch)).isEqualTo("etcdserver: no leader");
+        assertRefused(call(KVGrpc.getRangeMethod()), "etcdserver: no leader");
+        assertRefused(call(MaintenanceGrpc.getSnapshotMethod()), "etcdserver: no leader");
+        assertThat(end(call(MaintenanceGrpc.getStatusMethod()))).isEqualTo("open");
+    }
+
+    @Test
     void electedLeaderRestartsTheTimeout() {
         monitorLeader();
         var watch = call(WatchGrpc.getWatchMethod(), "hasleader");

@@ -198,7 +198,7 @@ class FactsTest {
                 List.of(Path.of("db.corrupt"), Path.of("1.wal.damaged")));
         member.pause = Duration.ofSeconds(3);
         assertThat(found()).containsExactly("warning data: m1 cannot read old entries of its log",
-                "warning data: m1 has set aside corrupt or outdated data: db.corrupt and 1 more",
+                "warning data: m1 has set aside corrupt or outdated data: db.corrupt, 1.wal.damaged",
                 "warning pauses: the process of m1 paused for 3 s in the last minute");
     }
 
