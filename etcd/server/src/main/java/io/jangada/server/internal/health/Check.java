@@ -55,7 +55,7 @@ public enum Check {
      * The pace of replicating and applying.
      *
      * <p>Warning: The member or one of its followers is over 5,000 entries behind, or the member has applied none of its pending entries
-     * for 5 s.
+     * for 5 s. Or it cannot write the snapshot that a follower needs.
      *
      * <p>Problem: Unapplied entries have filled the WAL up to {@code --max-wal-bytes}.
      */
@@ -79,8 +79,8 @@ public enum Check {
     /**
      * Corrupt data.
      *
-     * <p>Warning: Files that end in {@code .corrupt} or {@code .damaged} exist, or the member failed to read old log entries in the last 10
-     * minutes.
+     * <p>Warning: Files that end in {@code .corrupt} or {@code .damaged} exist, or {@code member/snap/set-aside} has data. Or the member
+     * failed to read old log entries in the last 10 minutes.
      */
     DATA("the member cannot read some of its data, or has set aside corrupt or outdated files"),
     /**

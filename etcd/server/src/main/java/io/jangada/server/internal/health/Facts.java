@@ -18,11 +18,12 @@ record Facts(long id, String name, int version, Duration electionTimeout, Instan
         List<PeerFacts> peers, boolean hasTooOldPeer, LagFacts lag, DiskFacts disk,
         StoreFacts store, StandbyFacts standby,
         List<TlsFacts> tls,
-        Duration pause, LoadFacts load) {
+        Duration pause, LoadFacts load, RepairFacts repair) {
 
     /** The judgement. It depends on these facts alone. */
     Report judge() {
         List<Finding> found = new ArrayList<>(quorum.judge(name, id, electionTimeout));
+        found.addAll(repair.judge(name));
         found.addAll(origin.judge(name));
         peers.forEach(peer -> found.addAll(peer.judge(name, version)));
         if (hasTooOldPeer) {

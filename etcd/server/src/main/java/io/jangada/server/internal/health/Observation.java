@@ -92,7 +92,8 @@ final class Observation {
                         isWithin(condition.unreadableNanos(), UNREADABLE_MEMORY),
                         stored.setAside()),
                 stored.store(), stored.standby(), stored.tls(), history.pause(nowNanos),
-                load.observe(nowNanos, scheduler.load()));
+                load.observe(nowNanos, scheduler.load()),
+                new RepairFacts(member.hasLoss(), member.node().details().problems()));
     }
 
     /* A new leader knows nothing of a follower's log until the follower has accepted entries, or needs a snapshot. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
+import io.jangada.raftnode.GroupProblem;
+import io.jangada.raftnode.status.internal.MemberDetails.Problem;
 import io.jangada.server.internal.apply.Fences;
 import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.health.QuorumFacts.Split;
@@ -190,6 +192,18 @@ class FactsTest {
                 List.of());
         assertThat(found()).singleElement().asString()
                 .startsWith("problem fsync: the disk of m1 hangs");
+    }
+
+    @Test
+    void bothSidesNameWhatKeepsARepairWaiting() {
+        member.repair = new RepairFacts(true,
+                List.of(new Problem(GroupProblem.LOST_DATA, "lost"),
+                        new Problem(GroupProblem.DISK_LOW, "no room")));
+        assertThat(found()).containsExactly("warning vote: m1 is not repaired yet: no room");
+
+        member.repair = new RepairFacts(false,
+                List.of(new Problem(GroupProblem.SAVE_FAILED, "no room")));
+        assertThat(found()).containsExactly("warning lag: m1 cannot write a snapshot: no room");
     }
 
     @Test

@@ -26,6 +26,7 @@ final class Observed {
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
     boolean hasTooOldPeer;
     LagFacts lag = new LagFacts(5_000, Duration.ofMillis(4_999), false, Map.of("m2", 5_000L));
+    RepairFacts repair = RepairFacts.NONE;
     DiskFacts disk = new DiskFacts(false, List.of(), Duration.ZERO, Duration.ZERO, false,
             List.of());
     StoreFacts store = new StoreFacts(79, 100, List.of(), NAMES);
@@ -36,7 +37,7 @@ final class Observed {
 
     Facts facts() {
         return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, origin, peers,
-                hasTooOldPeer, lag, disk, store, standby, tls, pause, load);
+                hasTooOldPeer, lag, disk, store, standby, tls, pause, load, repair);
     }
 
     static KnownCertificate own(String issuer, int daysLeft) {
