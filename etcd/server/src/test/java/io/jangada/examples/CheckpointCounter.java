@@ -34,6 +34,9 @@ class CheckpointCounter implements DirectoryState<Long>, AutoCloseable {
 
     @Override
     public void save(Path directory) throws Exception {
+        if (db == null) { // A repair keeps a copy of a database that no start has loaded.
+            db = RocksDB.open(live.toString());
+        }
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(directory.resolve("db").toString());
         }

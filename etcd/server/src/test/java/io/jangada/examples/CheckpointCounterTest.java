@@ -71,6 +71,17 @@ class CheckpointCounterTest {
         }
     }
 
+    @Test
+    void databaseIsSavedBeforeAnyLoad() throws Exception {
+        fill(Files.createDirectories(home.resolve("live")), 1);
+        try (var counter = new CheckpointCounter(home.resolve("live"))) {
+            counter.save(Files.createDirectories(home.resolve("save")));
+        }
+        try (RocksDB saved = RocksDB.open(home.resolve("save/db").toString())) {
+            assertThat(saved.get(new byte[Integer.BYTES])).hasSize(1 << 20);
+        }
+    }
+
     static void fill(Path directory, int mebibytes) throws RocksDBException {
         byte[] value = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(value);

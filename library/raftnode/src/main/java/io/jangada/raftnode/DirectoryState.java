@@ -35,6 +35,9 @@ public interface DirectoryState<R> {
      * Writes the whole state into {@code directory}, which exists and is empty. This may take minutes; this member's commands and queries
      * wait meanwhile. After an exception, the host {@linkplain RaftObserver#snapshotFailed reports} it, keeps the log, and retries.
      *
+     * <p>If {@link #hasData} does not return false, the host may call this before any {@link #load}: a repair keeps a copy of the data that
+     * it replaces, and waits while this call fails.
+     *
      * <p><b>All files must be complete when you return</b>; otherwise implement {@link #saveAsync}. The host refuses a save that it sees
      * grow afterwards, and one that has {@linkplain #maySaveNothing written nothing}.
      *

@@ -16,17 +16,17 @@ public interface GroupProblem {
     String NO_STATE = "no-state";
     /** This member knows no leader. */
     String NO_LEADER = "no-leader";
-    /** This member hears its leader, but has been stuck behind it for ten seconds. The leader may ignore it. */
+    /** This member hears its leader, but has been stuck behind it for ten seconds. The leader may ignore it, or fail to save a snapshot. */
     String NO_PROGRESS = "no-progress";
     /** This founder has no entries, and waits because at least half of the founders run another generation of the group. */
     String OUTNUMBERED = "outnumbered";
     /** This member's directory is new, and some voter has never answered it. It does not vote meanwhile: see {@link RaftHost#declareNew}. */
     String FOUNDER_MISSING = "founder-missing";
-    /** This member has lost data, or a peer claims that. It does not vote meanwhile. */
+    /** This member has lost data, or a peer claims that. It does not vote meanwhile. With a loss, it refuses stale reads too. */
     String LOST_DATA = "lost-data";
     /** This member refuses commands, because its disk or those of too many others are full. */
     String DISK_FULL = "disk-full";
-    /** This member lacks the free space to restart, to save, or to take its leader's snapshot. The explanation has the bytes that it needs. */
+    /** This member lacks the free space to restart, to save, to take its leader's snapshot, or to set its old data aside for a repair. */
     String DISK_LOW = "disk-low";
     /**
      * The state machine has failed to write a snapshot, so the log grows, or another member waits. Or the last save of a

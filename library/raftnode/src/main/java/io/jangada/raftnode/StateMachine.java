@@ -89,6 +89,8 @@ public interface StateMachine<R> {
      * member. A state machine with its own storage stores {@code at} as its position, and makes the new state durable before it returns.
      * After a crash in this method, {@link #recover} must return the old state, the new one, or {@link AppliedState#NONE}. Unless it
      * returns the new one, the host repeats the call.
+     *
+     * <p>After a loss of data, {@code at} may be before the present position, and the present state may stem from another history.
      */
     void restore(AppliedState at, InputStream in) throws IOException;
 
