@@ -45,11 +45,11 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
     }
 
     List<Finding> judge(String name, long id, Duration electionTimeout) {
-        Optional<Finding> firstStart = missing.judge(name);
-        if (firstStart.isPresent()) { // The advice for a lost majority does not apply.
-            return List.of(firstStart.get());
-        }
         List<Finding> found = new ArrayList<>();
+        missing.judge(name).ifPresent(found::add);
+        if (!found.isEmpty()) { // The advice for a lost majority does not apply.
+            return found;
+        }
         split(name).or(() -> leaderless.map(span -> noLeader(name, span, electionTimeout)))
                 .ifPresent(found::add);
         if (elections > ELECTIONS_MAX) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member on a new data directory waits for all initial members, unless a flag names that directory. */
 @Tag("thorough")
-class FirstStartTest {
+class MissingFounderTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Pattern FLAG = Pattern.compile("--bootstrap-with-majority=(\\w+)");
     private static final List<Integer> MAJORITY = List.of(0, 1);
