@@ -251,7 +251,9 @@ class MemberScenariosTest {
     private static void empty(MemoryDisk disk, String subdirectory) throws IOException {
         Path directory = MemberFiles.DIRECTORY.resolve(subdirectory);
         for (String name : disk.list(directory)) {
-            disk.vanish(directory.resolve(name));
+            if (!name.endsWith(".marker")) { // The volume itself stays.
+                disk.vanish(directory.resolve(name));
+            }
         }
     }
 
