@@ -28,7 +28,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** The tests behind the last release's manual pass unchanged on today's libraries. That checks behavior, which japicmp does not. */
+/** The tests behind the last release's manual pass on today's libraries, after the upgrade steps. That checks behavior, which japicmp does not. */
 @Tag("thorough")
 class ReleasedSnippetsTest {
     private static final Path ROOT = Path.of("../..");
@@ -75,12 +75,17 @@ class ReleasedSnippetsTest {
                 new ByteArrayInputStream(archive.getInputStream().readAllBytes()))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (!entry.isDirectory() && !entry.getName().endsWith("package-info.java")) {
-                    sources.add(Files.write(home.resolve(entry.getName().replaceFirst(".*/", "")),
-                            zip.readAllBytes()).toString());
+                    Path source = home.resolve(entry.getName());
+                    Files.createDirectories(source.getParent());
+                    sources.add(Files.write(source, zip.readAllBytes()).toString());
                 }
             }
         }
         assertThat(archive.waitFor()).as("exit code of git archive").isZero();
+        Process upgrade = git("-C", home.toString(), "apply", "--allow-empty",
+                "--exclude=examples/*",
+                ROOT.resolve("config/upgrade-steps.patch").toAbsolutePath().toString());
+        assertThat(upgrade.waitFor()).as("exit code of git apply").isZero();
         return sources;
     }
 
