@@ -143,7 +143,8 @@ final class DiskGroup {
         }
 
         boolean hasFileSets() throws IOException {
-            return !disk.listDirectories(Path.of("/member/snap")).isEmpty();
+            return disk.listDirectories(Path.of("/member/snap")).stream()
+                    .anyMatch(name -> name.endsWith(".files"));
         }
     }
 }

@@ -59,8 +59,8 @@ class FaultyMachineTest {
         RaftHost.builder(8, 1, Path.of("/new")).disk(program.cluster.disk(1))
                 .loops(program.cluster.loops).wal(WalConfig.DEFAULT.withSegmentBytes(1 << 16))
                 .network(new LoopbackHub().join(1, Runnable::run)).open()
-                .startFrom(FILE, program.config(GroupStart.NEW, 1), program.machine(1));
-        assertThat(program.lines(1)).containsExactly("a", "b");
+                .startFrom(FILE, program.config(GroupStart.NEW, 1), program.machine(4));
+        assertThat(program.lines(4)).containsExactly("a", "b");
     }
 
     /** Proposes one batch with a bad call in its middle, and checks that the member names exactly that entry. */
