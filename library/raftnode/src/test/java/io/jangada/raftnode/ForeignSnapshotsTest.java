@@ -73,7 +73,7 @@ class ForeignSnapshotsTest {
             only.save();
             only.stop();
             Path stray = only.saves().getFirst();
-            Path renamed = stray.resolveSibling("%016x".formatted(Long.parseLong(right, 16) + 99 * order));
+            Path renamed = stray.resolveSibling("%016x".formatted(Long.parseLong(right, 16) + 99L * order));
             Files.move(stray, renamed);
             Files.move(Path.of(stray + ".manifest"), Path.of(renamed + ".manifest"));
             Files.move(only.directory().resolve("wal"), home.resolve("stray-log"));

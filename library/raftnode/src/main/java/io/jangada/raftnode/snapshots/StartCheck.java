@@ -101,7 +101,11 @@ public final class StartCheck {
                 host == null ? List.of() : unmatched);
     }
 
-    /** @throws IOException if the disk fails, or if the state and the log come from different histories */
+    /**
+     * Decides how the group starts.
+     *
+     * @throws IOException if the disk fails, or if the state and the log come from different histories
+     */
     public StartPlan plan() throws IOException {
         AppliedState held = working == null ? machine.recover() : working.saves().position();
         if (held.index() >= Math.max(mark.index(), 1)) {
