@@ -91,10 +91,11 @@ public final class RaftHost implements AutoCloseable {
      *
      * @param export the file, on the host's {@linkplain RaftHostBuilder#disk disk}
      * @param config has this member alone. The group may have the old number or another one
-     * @param machine of the kind that made the export. The call replaces any state that it has
+     * @param machine of the kind that made the export. It must have no data, unless an interrupted attempt has left that data. A
+     *     {@link DirectoryState} says so with {@link DirectoryState#hasData}
      * @throws IOException if the disk fails, or the file is no intact export
      * @throws IllegalArgumentException if the export has this host's cluster ID, if {@code config} has other members, if the group has
-     *     begun on this host or has other snapshots there, and as {@link #start} does
+     *     begun on this host or has other snapshots there, if {@code machine} has data, and as {@link #start} does
      * @throws IllegalStateException if the host is closed, now or meanwhile
      */
     public <R> RaftNode<R> startFrom(Path export, GroupConfig config, StateMachine<R> machine)
@@ -185,7 +186,8 @@ public final class RaftHost implements AutoCloseable {
      * Stores a new group that begins with {@code state}; {@link #start} then restores that state. Each member either makes this call with
      * the same members, generation and state, or only starts the group with {@link GroupStart#JOIN} and gets the state from the leader.
      *
-     * <p>Blocks until the group is durable. You can repeat the call after a crash or a failure. To split a shard, call it while the
+     * <p>Blocks until the group is durable. You can repeat the call after a crash or a failure; the host moves the files of the first
+     * attempt to {@code snap/set-aside}. To split a shard, call it while the
      * parent's state machine applies the command, on that thread. No earlier command may have created the same group. For a group that
      * is no split, see {@link #declareNew}.
      *
@@ -216,7 +218,7 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Deletes the log entries, snapshots and addresses of a stopped group on this host. Only a tombstone with the term and the vote stays.
      * Delete the state machine's own storage afterwards. Blocks until the change is durable. After a crash, the group is either whole or
-     * destroyed. Idempotent.
+     * destroyed. In the second case, the host moves any remaining snapshots to {@code snap/set-aside}. Idempotent.
      *
      * <p>A later start with {@link GroupStart#NEW} begins the next generation: an empty group that ignores the old one's members and
      * messages. With {@link GroupStart#JOIN}, this member returns to the group that the others run, and votes once they have repaired it.

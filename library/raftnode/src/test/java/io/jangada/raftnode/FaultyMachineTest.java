@@ -7,6 +7,7 @@ import io.jangada.network.LoopbackHub;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.wal.WalConfig;
+import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,7 @@ class FaultyMachineTest {
 
         assertThat(export.last().index()).isEqualTo(failed.index() + 2);
         program.options = group -> group.skippedEntries(Set.of(failed));
+        program.cluster.disks.put(4L, new MemoryDisk());
         RaftHost.builder(8, 1, Path.of("/new")).disk(program.cluster.disk(1))
                 .loops(program.cluster.loops).wal(WalConfig.DEFAULT.withSegmentBytes(1 << 16))
                 .network(new LoopbackHub().join(1, Runnable::run)).open()
