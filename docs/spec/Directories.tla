@@ -17,9 +17,7 @@ The guards of a new directory. Without any one of them TLC finds a committed ent
 The guards of a repair. Without any one of them TLC finds a log that mixes two histories, or a last copy that is deleted:
   ahead     A state that the log does not reach is a loss.
   nothing   A repair continues nothing. The member takes the leader's state.
-  aside     It first sets its old data aside, unless that has the leader's ID.
-  nonzero   The ID 0 does not count for that.
-  reach     Nor does the ID of a log that does not reach the state.
+  aside     It first sets its old data aside, even if that has the leader's ID. A majority on older copies writes with that ID too.
 
 The guards of a history's ID. Without any one of them TLC finds a mixed log, a replaced history, or a group that halts:
   id        A member refuses candidates and leaders with another ID.
@@ -55,7 +53,7 @@ CONSTANTS
     Events,     \* what else may happen: "return", "declare", "other group", "outsider", "rollback"
     Guards, TermMax
 
-ASSUME Guards \subseteq {"all", "entries", "join", "fresh", "majority", "group", "once", "ahead", "nothing", "aside", "nonzero", "reach",
+ASSUME Guards \subseteq {"all", "entries", "join", "fresh", "majority", "group", "once", "ahead", "nothing", "aside",
                          "id", "commit", "drawn", "first", "keep", "former", "trust", "quorum"}
 
 Hosts == Founders \cup Joiners
@@ -171,7 +169,7 @@ LackId(h, l) ==
     /\ Becomes(h, [Lose(Dir(h)) EXCEPT !.lostRuns = @ \cup ({Dir(l).known[h]} \ {"none", place[h]}), !.isProvisional = ~Talk(h, l)])
 
 (* A majority of the voters has answered, and none of them knows h as a voter. Only a later entry can give it a vote. *)
-\* Class: VotingRight
+\* Class: Admission
 AdmitNonVoter(h) ==
     LET peers == {p \in Dir(h).answered : Talk(h, p)} IN
     /\ ~Dir(h).isAdmitted /\ ~Dir(h).hasLoss /\ h \notin View(h).voters
@@ -241,6 +239,12 @@ Replicate(l, h) ==
     /\ disk' = [disk EXCEPT ![h][place[h]] = [copy EXCEPT !.isAdmitted = @ \/ replaysAdmission]]
     /\ harm' = harm \cup HarmOfAppend(h, l) /\ UNCHANGED <<place, switches, committed>>
 
+(* The founder that was down gets the entry of the join, but none that follow it. *)
+\* Class: Raft
+ReceiveJoin(h) ==
+    /\ h \in Strangers \ Joiners /\ Dir(h).term = 1 /\ Dir(h).commit = 1
+    /\ \E join \in committed : join[1] = 2 /\ Becomes(h, [Dir(h) EXCEPT !.log = Append(@, join[2]), !.commit = 2])
+
 (* The leader l commits a change of membership with a quorum of the old voters and of the new ones. The members in Learners catch up. *)
 Change(l, voters, bound, Learners) == \E Q \in SUBSET View(l).voters :
     LET log == Append(Dir(l).log, [View(l) EXCEPT !.voters = voters, !.bound = bound])
@@ -270,10 +274,8 @@ Demote(l, h) ==
     /\ MayRepair(l, h) /\ (h \in View(l).voters \/ View(l).bound[h] \notin {"any", place[h]})
     /\ Change(l, View(l).voters \ {h}, [View(l).bound EXCEPT ![h] = place[h]], {})
 
-IsOlderCopy(h, l) ==
-    /\ Id(h) = Id(l) \/ "aside" \notin Guards
-    /\ Id(h) # ZeroId \/ "nonzero" \notin Guards
-    /\ ~Dir(h).isStateAhead \/ "reach" \notin Guards
+(* What "aside" forbids: to delete data that looks like an older copy. *)
+Deletes(h, l) == "aside" \notin Guards /\ IsDrawn(Id(h)) /\ Id(h) = Id(l) /\ ~Dir(h).isStateAhead
 
 \* Class: GroupRepair
 Repair(l, h) ==
@@ -284,7 +286,7 @@ Repair(l, h) ==
     /\ disk' = [disk EXCEPT ![h][place[h]] =
             [Admit(Copy(h, l, log, 0)) EXCEPT !.id = Dir(l).id, !.commit = Dir(l).commit, !.hasLoss = FALSE, !.isStateAhead = FALSE]]
     /\ harm' = harm \cup (IF "nothing" \in Guards THEN {} ELSE HarmOfAppend(h, l))
-                    \cup (IF differs /\ IsOlderCopy(h, l) THEN {"deleted"} ELSE {})
+                    \cup (IF differs /\ Deletes(h, l) THEN {"deleted"} ELSE {})
                     \cup (IF isOfOtherHistory THEN {"replaced " \o place[h]} ELSE {})
     /\ UNCHANGED <<place, switches, committed>>
 
@@ -332,7 +334,7 @@ RollBack(h) ==
     /\ disk' = [disk EXCEPT ![h].first.id = ZeroId, ![h].first.leads = FALSE] /\ UNCHANGED <<place, committed, harm>>
 
 Next == \E h \in Running :
-    \/ Elect(h) \/ Advance(h) \/ AdmitNonVoter(h)
+    \/ Elect(h) \/ Advance(h) \/ AdmitNonVoter(h) \/ ReceiveJoin(h)
     \/ Switch(h) \/ FindLeftover(h) \/ DeclareNew(h) \/ OtherGroupVotes(h) \/ OutsiderProvesLoss(h) \/ RollBack(h)
     \/ \E p \in Running \ {h} :
         \/ Answer(h, p) \/ RecordLoss(h, p) \/ LearnBinding(h, p) \/ LackId(h, p)
@@ -352,7 +354,6 @@ NothingCommittedIsLost == \A one, other \in committed : one[1] = other[1] => one
 
 NoLogMixesHistories == "mixed" \notin harm
 
-(* TLC refutes this for a majority on older copies, because their writes have the ID of the first history. *)
 NoLastCopyIsDeleted == "deleted" \notin harm
 
 NoHistoryIsReplaced == harm \cap {"replaced first", "replaced spare"} = {}

@@ -182,7 +182,7 @@ class RecoverySpecTest {
                 + ONE_HISTORY,
         "Trial = {a};" + BOTH_STAY, ALL_EMPTY + ";" + BOTH_STAY, GROWS_AGAIN + ";" + FIRST_STAYS,
         ALL_EMPTY + UPGRADED + ";" + FIRST_STAYS, GROWS_AGAIN + UPGRADED + ";" + FIRST_STAYS,
-        TWO_COPIES + "; NoLogMixesHistories"})
+        TWO_COPIES + "; NoLogMixesHistories NoLastCopyIsDeleted"})
     void wrongDirectoriesDoNoHarmInLargerModels(String constants, String promises)
             throws Exception {
         wrongDirectoriesDoNoHarm(constants, promises);
@@ -198,9 +198,7 @@ class RecoverySpecTest {
         "majority; NothingCommittedIsLost;" + WIPED_JOINER,
         "group; NothingCommittedIsLost;" + TWO_GROUPS, "once; NothingCommittedIsLost;" + DECLARED,
         "ahead; NoLogMixesHistories;" + LEFTOVER, "nothing; NoLogMixesHistories;" + LEFTOVER,
-        "aside; NoLastCopyIsDeleted;" + SOLE_FOUNDER,
-        "nonzero; NoLastCopyIsDeleted;" + SOLE_FOUNDER + ", Zero = {\"first\",\"spare\"}",
-        "reach; NoLastCopyIsDeleted;" + LEFTOVER, "id; NoLogMixesHistories; Trial = {a}",
+        "aside; NoLastCopyIsDeleted;" + TWO_COPIES, "id; NoLogMixesHistories; Trial = {a}",
         "drawn; NoLogMixesHistories; Trial = {a}", "first; NoLogMixesHistories; Trial = {a}",
         "keep; NoHistoryIsReplaced; Trial = {a}, " + FOUNDED,
         "former; NoLogMixesHistories;" + GROWS_AGAIN + UPGRADED,
@@ -218,15 +216,12 @@ class RecoverySpecTest {
                 .contains("Temporal properties were violated");
     }
 
-    /** Both limits take two wrong directories. */
-    @ParameterizedTest
+    /** A limit that takes two late volumes, and a voter that has never met one of those members. */
+    @Test
     @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
-    @CsvSource(delimiter = ';', value = {"NoLastCopyIsDeleted;" + TWO_COPIES,
-        "NothingCommittedIsLost;" + REPLACED + ", Empty = {a,b}"})
-    void olderCopiesAndLateStrangersCanLoseWrites(String broken, String constants)
-            throws Exception {
-        assertThat(checkDirectories(constants, broken))
-                .contains("Invariant " + broken + " is violated");
+    void strangerRevealsNoLateVolume() throws Exception {
+        assertThat(checkDirectories(REPLACED + ", Empty = {a,b}", "NothingCommittedIsLost"))
+                .contains("Invariant NothingCommittedIsLost is violated");
     }
 
     @Test
