@@ -15,6 +15,7 @@ import io.jangada.simulation.internal.repair.RepairRun;
 import io.jangada.simulation.internal.repair.SparseRun;
 import io.jangada.simulation.internal.seed.Chance;
 import io.jangada.simulation.internal.servers.ServerRun;
+import io.jangada.simulation.internal.volumes.VolumeRun;
 import io.jangada.simulation.internal.world.World;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -35,7 +36,7 @@ public final class Simulation {
 
     /** The runs that a seed may have, in their order. Each has its own cluster. */
     enum Part {
-        WORLD, PROGRAM, LONG_RUN, SPARSE, OPERATOR, REPAIRS, SERVERS
+        WORLD, PROGRAM, LONG_RUN, SPARSE, OPERATOR, REPAIRS, VOLUMES, SERVERS
     }
 
     private Simulation(Scenario scenario) {
@@ -79,6 +80,10 @@ public final class Simulation {
             loops.runFor(runServers());
             return;
         }
+        if (scenario.seed() >= VolumeRun.ALONE_SEED) {
+            loops.runFor(new VolumeRun(scenario.seed(), trace).run(scenario.span()));
+            return;
+        }
         if (scenario.seed() >= RepairRun.ALONE_SEED) {
             loops.runFor(new RepairRun(scenario.seed(), trace).run(scenario.span()));
             return;
@@ -100,6 +105,9 @@ public final class Simulation {
         }
         if (parts.contains(Part.REPAIRS) && RepairRun.takesPart(scenario)) {
             new RepairRun(scenario.seed(), trace).run(scenario.span());
+        }
+        if (parts.contains(Part.VOLUMES) && VolumeRun.takesPart(scenario)) {
+            new VolumeRun(scenario.seed(), trace).run(scenario.span());
         }
         if (parts.contains(Part.SERVERS) && ServerRun.takesPart(scenario)) {
             runServers();

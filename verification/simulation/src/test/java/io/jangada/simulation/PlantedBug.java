@@ -10,6 +10,7 @@ import io.jangada.simulation.internal.program.ProgramRun;
 import io.jangada.simulation.internal.repair.RepairRun;
 import io.jangada.simulation.internal.seed.Seeds;
 import io.jangada.simulation.internal.servers.ServerRun;
+import io.jangada.simulation.internal.volumes.VolumeRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ record PlantedBug(String name, String what, Set<Fault> faults, Runs runs, String
             "Groups: old", new Runs(Part.LONG_RUN, LongRun.FIRST_SEED, Seeds.STEP),
             "Groups: sparse", new Runs(Part.SPARSE, LongRun.FIRST_SEED, Seeds.STEP),
             "Groups: repaired", new Runs(Part.REPAIRS, RepairRun.ALONE_SEED, 1),
+            "Groups: on wrong volumes", new Runs(Part.VOLUMES, VolumeRun.ALONE_SEED, 1),
             "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1));
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";

@@ -19,6 +19,7 @@ import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.repair.RepairRun;
 import io.jangada.simulation.internal.repair.SparseRun;
 import io.jangada.simulation.internal.seed.Seeds;
+import io.jangada.simulation.internal.volumes.VolumeRun;
 import io.jangada.simulation.internal.world.ClientNetwork;
 import io.jangada.simulation.wire.EtcdWords;
 import java.time.Duration;
@@ -138,6 +139,22 @@ class SimulationTest {
                 "is copied",
                 "lacks its states", "the cut link", "stops applying", "addLearner",
                 "plans a recovery");
+    }
+
+    @Tag("thorough")
+    @Test
+    void volumeRunKeepsEveryPromiseAndRepeatsItself() {
+        List<String> events = new ArrayList<>();
+
+        assertThat(LongStream.rangeClosed(0, 30).map(run -> {
+            System.out.println("the volume run's seed is " + run % 30);
+            Trace trace = new Trace(() -> 0);
+            new VolumeRun(run % 30, trace).run(Duration.ofSeconds(30));
+            events.addAll(trace.lines());
+            return trace.hash();
+        }).distinct()).hasSize(30);
+        assertThat(String.join("\n", events)).contains("lacks [LOG]", "lacks [HOST]",
+                "gets [DATABASE] of another history", "gets a backup", "refuses to start");
     }
 
     private static void areKept(long firstSeed, int count) {

@@ -15,6 +15,7 @@ import io.jangada.simulation.internal.kit.DurableLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -50,6 +51,11 @@ public final class History {
     /** The longest journal that a call has returned. */
     public Journal.Sum seen() {
         return seen;
+    }
+
+    /** Whether a member of this history has had the state {@code sum}. */
+    public boolean contains(Journal.Sum sum) {
+        return Objects.equals(hashByCount.get(sum.count()), sum.hash());
     }
 
     /** Demands that all later calls continue {@code first}, the state of a parent or a survivor. */

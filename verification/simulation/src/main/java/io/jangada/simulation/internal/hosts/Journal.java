@@ -31,6 +31,11 @@ public final class Journal implements StateMachine<Journal.Sum> {
             return new Sum(count + 1, hash * HASH_FACTOR + command.hashCode());
         }
 
+        static Sum readFrom(InputStream in) throws IOException {
+            DataInputStream data = new DataInputStream(in);
+            return new Sum(data.readLong(), data.readLong());
+        }
+
         /** Writes the content of a snapshot. */
         public void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
@@ -66,7 +71,7 @@ public final class Journal implements StateMachine<Journal.Sum> {
 
     @Override
     public boolean isPersistent() {
-        return group.settings.storage() == SimGroup.Storage.DATABASE;
+        return group.settings.storage().hasPosition();
     }
 
     /* Only the thread that starts the group waits. The host's loops keep running, and talk to the peers. */
@@ -86,7 +91,7 @@ public final class Journal implements StateMachine<Journal.Sum> {
 
     @Override
     public void initialize(AppliedState first) {
-        now = new Saved(first, sum());
+        advance(new Saved(first, sum()));
     }
 
     @Override
@@ -95,14 +100,21 @@ public final class Journal implements StateMachine<Journal.Sum> {
     }
 
     private Sum add(Command command) {
-        now = new Saved(new AppliedState(command.id(), now.at().confState()),
-                step.apply(sum(), command.data()));
+        advance(new Saved(new AppliedState(command.id(), now.at().confState()),
+                step.apply(sum(), command.data())));
         return sum();
     }
 
     @Override
     public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
-        now = new Saved(new AppliedState(id, result), sum());
+        advance(new Saved(new AppliedState(id, result), sum()));
+    }
+
+    private void advance(Saved next) {
+        now = next;
+        if (group.settings.storage() == SimGroup.Storage.SYNCED_DATABASE) {
+            machine.databases.put(group.number, next);
+        }
     }
 
     @Override
@@ -116,7 +128,9 @@ public final class Journal implements StateMachine<Journal.Sum> {
 
             @Override
             public void persist() {
-                machine.databases.merge(group.number, taken, Saved::newer);
+                if (isPersistent()) {
+                    machine.databases.merge(group.number, taken, Saved::newer);
+                }
             }
 
             @Override
@@ -131,8 +145,9 @@ public final class Journal implements StateMachine<Journal.Sum> {
 
     @Override
     public void restore(AppliedState at, InputStream in) throws IOException {
-        DataInputStream data = new DataInputStream(in);
-        now = new Saved(at, new Sum(data.readLong(), data.readLong()));
-        machine.databases.put(group.number, now);
+        now = new Saved(at, Sum.readFrom(in));
+        if (isPersistent()) {
+            machine.databases.put(group.number, now);
+        }
     }
 }

@@ -4,6 +4,8 @@ package io.jangada.simulation.internal.hosts;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.DirectoryState;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -43,8 +45,10 @@ final class JournalDirectory implements DirectoryState<Journal.Sum> {
     @Override
     public void save(Path directory) throws IOException {
         if (sum().count() > 0) {
-            Files.createLink(directory.resolve("link"), Files.writeString(directory.resolve("file"),
-                    sum().count() + " " + sum().hash()));
+            try (OutputStream out = Files.newOutputStream(directory.resolve("file"))) {
+                sum().writeTo(out);
+            }
+            Files.createLink(directory.resolve("link"), directory.resolve("file"));
         }
     }
 
@@ -52,9 +56,9 @@ final class JournalDirectory implements DirectoryState<Journal.Sum> {
     public void load(Path directory) throws IOException {
         workingCopies.remove(group);
         if (Files.exists(directory.resolve("file"))) {
-            String[] fields = Files.readString(directory.resolve("link")).split(" ", -1);
-            workingCopies.put(group,
-                    new Journal.Sum(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+            try (InputStream in = Files.newInputStream(directory.resolve("link"))) {
+                workingCopies.put(group, Journal.Sum.readFrom(in));
+            }
         }
     }
 }

@@ -177,7 +177,7 @@ public final class Machine {
     /** The member of {@code group}, which may have failed. */
     public Optional<SimMember> started(SimGroup group) {
         return Optional.ofNullable(process).map(running -> running.members().get(group.number))
-                .filter(member -> member.group() == group);
+                .filter(member -> member.group().equals(group));
     }
 
     /** The member of {@code group}, if it runs. */
@@ -339,11 +339,13 @@ public final class Machine {
         return apart.contains(group);
     }
 
-    void setApart(long group) {
+    /** Tells the checks that the files of {@code group} may belong to another history. */
+    public void setApart(long group) {
         apart.add(group);
     }
 
-    void follows(long group) {
+    /** Ends the effect of {@link #setApart}. */
+    public void follows(long group) {
         apart.remove(group);
     }
 

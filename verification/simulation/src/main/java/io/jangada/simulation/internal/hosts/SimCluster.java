@@ -27,6 +27,7 @@ public final class SimCluster {
     /** By member ID, the machine that has the address. */
     private final Map<Long, Machine> addressed = new TreeMap<>();
     private final Map<Long, Integer> machineCounts = new TreeMap<>();
+    private long commandCount;
 
     public SimCluster(Testbed bed, int hostCount) {
         this.bed = bed;
@@ -68,6 +69,11 @@ public final class SimCluster {
         former.unplug();
         addressed.put(next.id, next);
         next.plugIn();
+    }
+
+    /** All commands of a run differ, so two histories never have equal states. */
+    long nextCommandNumber() {
+        return ++commandCount;
     }
 
     /** Crashes or partitions host {@code id}. */

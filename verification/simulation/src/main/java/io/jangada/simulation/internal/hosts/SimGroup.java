@@ -28,10 +28,16 @@ public class SimGroup {
     public enum Storage {
         /** Only in the host's snapshots. */
         MEMORY,
-        /** In a database, together with its position in the log. */
+        /** In a database, together with its position in the log. A crash loses all that the host has not had persisted. */
         DATABASE,
+        /** In a database that stores each command at once. */
+        SYNCED_DATABASE,
         /** In the files of a {@link JournalDirectory}. */
-        DIRECTORY
+        DIRECTORY;
+
+        public boolean hasPosition() {
+            return this == DATABASE || this == SYNCED_DATABASE;
+        }
     }
 
     /**
@@ -54,7 +60,6 @@ public class SimGroup {
     /** By host, the history that it still has, although a recovery has given that history up. */
     private final Map<Long, History> outdated = new TreeMap<>();
     private History valid;
-    private long commandCount;
 
     public SimGroup(SimCluster cluster, long number, int generation, Collection<Long> founders,
             Settings settings) {
@@ -84,7 +89,7 @@ public class SimGroup {
     }
 
     public final Bytes nextCommand() {
-        return Bytes.utf8(commandPrefix() + ++commandCount);
+        return Bytes.utf8(commandPrefix() + cluster.nextCommandNumber());
     }
 
     /** The history that the operator wants to keep. */
