@@ -19,7 +19,8 @@ public sealed interface Consistency {
 
     /**
      * The read sees this member's own state, if that is recent enough. Usually this takes no
-     * message to another member. Both bounds must hold.
+     * message to another member. Both bounds must hold. A member that has lost data refuses the read with {@code LAGGING}, until a leader
+     * has replaced its state.
      *
      * <p>The lag is the age of the newest read that a leader has confirmed for this member: the
      * state has every write that was committed when that read began. Only this member's clock

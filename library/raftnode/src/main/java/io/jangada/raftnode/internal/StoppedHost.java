@@ -36,6 +36,7 @@ import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.storage.StartPlan;
+import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.Wal;
@@ -47,6 +48,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -200,15 +202,22 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     }
 
     /**
-     * Throws unless the member has an intact log. Changes nothing: opening would create a log, and so hide from the next start that the
-     * member has lost it.
+     * Throws unless the member has an intact log, or knows that its state at {@code appliedIndex} is all that it has. Changes nothing:
+     * opening would create a log, and so hide from the next start that the member has lost it.
      */
-    public void requireLog(long group) throws IOException {
-        if (!hasLog(group) || hasLostAll(group)) {
+    public void requireLog(long group, long appliedIndex) throws IOException {
+        if ((!hasLog(group) || hasLostAll(group)) && !hasOnlyState(group, appliedIndex)) {
             throw new IOException("the member has no log in " + walDirectory
                     + "; check that this is the member's WAL directory");
         }
         requireOwnVolumes(group);
+    }
+
+    /* Without the recorded loss, the directory of the log may only be the wrong one. */
+    private boolean hasOnlyState(long group, long appliedIndex) throws IOException {
+        return appliedIndex > Generations.BOOTSTRAP.index()
+                && readLog(group).filter(log -> log.lastIndex() < appliedIndex).isPresent()
+                && awaitsRepair(group);
     }
 
     /** Throws if {@code group} has entries that may not belong to the snapshots and the state. Changes nothing. */
@@ -233,17 +242,22 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     public GroupExport applyWholeLog(long group, StateMachine<?> machine) throws IOException {
         GroupConfig config = configAlone(group);
         StoredGroup stored = Wal.readLazily(disk, walDirectory, WalConfig.DEFAULT, identity, group);
-        GroupLoader.Loaded recovered;
         try (SnapshotStore snapshots = openSnapshots()) {
-            StartPlan plan = plan(config, machine, snapshots, stored);
-            if (plan.step() == StartPlan.Step.WAIT && plan.held().index() > stored.lastIndex()) {
-                plan.loading().run(); // A start leaves such a log as it is, so the state is all that this member has.
-                return new GroupExport(plan.held().last(), 0);
-            }
-            recovered = GroupLoader.stopped(config, plan, stored);
+            TailEnd end = readTail(config, plan(config, machine, snapshots, stored), stored, true,
+                    page -> page.applyTo(machine, config));
+            return new GroupExport(end.state().last(), end.uncommittedCount());
         }
-        TailEnd end = TailEnd.read(recovered, stored, page -> page.applyTo(machine, config));
-        return new GroupExport(end.state().last(), end.uncommittedCount());
+    }
+
+    /* A start leaves a log as it is if it ends before the state. The state then has all that this member can offer. */
+    private static TailEnd readTail(GroupConfig config, StartPlan plan, StoredGroup log,
+            boolean mayUseStateAlone, Consumer<LogTail> reader) throws IOException {
+        if (mayUseStateAlone && plan.step() == StartPlan.Step.WAIT
+                && plan.held().index() > log.lastIndex()) {
+            plan.loading().run();
+            return new TailEnd(plan.held(), 0);
+        }
+        return TailEnd.read(GroupLoader.stopped(config, plan, log), log, reader);
     }
 
     /**
@@ -261,21 +275,28 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      */
     public long makeSoleVoter(WalConfig config, long group, StateMachine<?> machine,
             Decision decision) throws IOException {
-        requireLog(group);
+        long appliedIndex = machine.recover().index();
+        requireLog(group, appliedIndex);
+        boolean hasOnlyState = hasOnlyState(group, appliedIndex);
         try (Wal wal = Wal.openLazily(disk, walDirectory, config, identity, Runnable::run);
                 SnapshotStore snapshots = openSnapshots()) {
             long self = identity.memberId();
-            GroupLoader.Loaded recovered = GroupLoader.stopped(configAlone(group),
-                    plan(configAlone(group), machine, snapshots, wal.group(group)),
-                    wal.group(group));
-            HardState before = recovered.storage().initialState().hardState();
-            TailEnd end = TailEnd.read(recovered, wal.group(group), _ -> {});
+            StoredGroup log = wal.group(group);
+            GroupConfig alone = configAlone(group);
+            TailEnd end = readTail(alone, plan(alone, machine, snapshots, log), log, hasOnlyState,
+                    _ -> {});
             EntryId last = end.state().last();
-            long term = Math.max(before.term(), last.term()) + 1;
+            long term = Math.max(log.hardState().term(), last.term()) + 1;
             List<Entry> changes = entries(changes(end.state().confState(), self), term,
                     last.index());
 
             decision.record();
+            if (last.index() > log.lastIndex()) { // Before the loss goes, which allows this step.
+                wal.reset(group);
+                wal.mark(group, new SnapshotMark(last, end.state().confState()));
+                wal.append(group, new HardState(term - 1, 0, last.index()), List.of());
+                wal.force();
+            }
             forgetLosses();
             var bindings = new Bindings(group, new BindingsFile(disk, walDirectory, identity));
             bindings.clear(new EntryId(term, last.index()),

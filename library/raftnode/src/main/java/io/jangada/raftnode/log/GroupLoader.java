@@ -12,7 +12,6 @@ import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
-import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.restore;
 
 import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.ReadView;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.mvcc.rocksdb.RoomListener;
 import io.jangada.raftnode.internal.StoppedHost;
@@ -63,8 +64,10 @@ public final class ForcedCluster {
             throws StartException {
         try {
             Quarantine.recorded(config.dataDir().resolve("member")).requireReliableState();
-            StoredMember.state(config).close();
-            StoredMember.host(config, identity).requireLog(DataDirectory.GROUP);
+            try (MvccStore state = StoredMember.state(config); ReadView view = state.view()) {
+                StoredMember.host(config, identity).requireLog(DataDirectory.GROUP,
+                        Applier.applied(view).index());
+            }
         } catch (IOException | RuntimeException | LinkageError failed) {
             throw refusal(failed, config);
         }
