@@ -33,19 +33,26 @@
  * that have responded, because the majority may have consisted of former members. All groups of a process share one disk, so a
  * loss applies to all of them, and to groups that start there later ({@link LossScope}).
  *
+ * <p>A majority is not enough for an empty directory, because two of them would vouch for each other. So a new directory first needs a
+ * response from each voter ({@link Admission}). Two more signs of a loss need no peer: the member's volumes have different markers
+ * ({@link Volumes}), or its log does not continue its state ({@code StartCheck}). The right files cure both, until a repair begins.
+ *
  * <h2>The repair</h2>
  * The group treats B's old log and B's new log as two different servers, and replaces one with the other by two ordinary
  * membership changes. B keeps its member ID.
  * <ol>
  * <li>B reports its loss with a random <em>token</em>, which identifies this one loss. The leader ignores B's acknowledgements.
+ *     B drops Raft messages and changes none of its data, because that data may be the last copy ({@link RepairStep}).
  * <li>The leader proposes to demote B to a learner, in an entry that carries the token ({@link Rejoin}). A and C commit that
  *     entry without B, say at index 90. This is why the repair is safe: the group has now moved on with a quorum of intact
  *     members, and no longer depends on anything that B promised before.
  * <li>The demotion also <em>binds</em> B to its new log. Its index, 90, becomes the ID of that log, and only a log with this ID
  *     counts for B. If the old disk or the old process comes back, it reports a lower ID, and the peers that have the demotion
  *     ignore its votes and acknowledgements ({@link PeerLog}).
- * <li>The leader sends B a snapshot or entries, as to any learner. When B applies the demotion with its own token, it stores 90
- *     as the ID of its log, deletes its record of the loss, and reports that ID.
+ * <li>B learns of the committed demotion from a peer's response. It sets its old data aside, and empties its log ({@code DataReplacement}).
+ *     It continues nothing, because its entries may stem from another history with the same terms.
+ * <li>The leader sends B a snapshot, as to a new learner. When B has the demotion with its own token, it stores 90 as the ID of its
+ *     log, deletes its record of the loss, and reports that ID.
  * <li>Once B has caught up, the leader promotes it, and B votes again. A member that was a learner before stays a learner.
  * </ol>
  * The binding is replicated, so a new leader continues the repair where the old one stopped.
@@ -57,11 +64,12 @@
  * <h2>Limits and models</h2>
  * Detection needs a reachable peer that remembers more than the disk does, and a repair needs a quorum without the member. If too
  * many voters have lost data, the group halts ({@code StuckElection}). A member that may have written another history is stopped
- * instead of repaired ({@link StrayLogs}). docs/internals/recovery.md lists all limits, and ADR 5 has the alternatives.
+ * instead of repaired ({@link StrayLogs}). docs/internals/recovery.md lists all limits, and ADRs 5 and 43 have the alternatives.
  * {@code LogStart} explains when a member with an empty disk may bootstrap a new group.
  *
  * <p>In docs/spec, Recovery.tla models the detection, Binding.tla and BindingLiveness.tla the repair, and Promotion.tla the
- * catch-up. The classes name the other models. A model lists its rules, and the model checker finds a failure without any one of them.
+ * catch-up. Directories.tla models new directories and the data that a repair replaces, and OlderPeers.tla peers that are too old.
+ * The classes name the other models. A model lists its rules, and the model checker finds a failure without any one of them.
  */
 @NullMarked
 package io.jangada.raftnode.repair;
