@@ -39,7 +39,7 @@ class RepairTest {
     private static final List<String> TRIAL = lines("trial", 30);
     private static final List<String> LIVE = lines("live", 3);
 
-    private enum Kind {
+    enum Kind {
         MEMORY, STORAGE, STORAGE_WITH_FILES, DIRECTORY
     }
 
