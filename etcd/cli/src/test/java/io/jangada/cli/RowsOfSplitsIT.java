@@ -7,7 +7,12 @@ import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyGrpc;
 import io.jangada.harness.FreePorts;
 import io.jangada.toolclient.connection.EtcdClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** The rows of docs/server/troubleshooting.md that involve two clusters: a split brain, and a standby. */
@@ -56,12 +61,36 @@ class RowsOfSplitsIT {
                 () -> get(forced, "/console/api/member").contains("\"check\":\"origin\""));
     }
 
-    /* The two have the same member ID, origin and term. */
-    @Row("two leaders under one cluster ID")
+    /* The two have the same member ID, term and index. */
+    @Row("two origins under one cluster ID")
     void clusterIsFoundedTwice(Scene scene) throws Exception {
         Host first = scene.cluster(1).getFirst();
-        Host twin = scene.host("m1", "--initial-advertise-peer-urls=" + first.peerUrl())
-                .knows(List.of(first)).serve();
+        Host twin = twinOf(scene, first).serve();
+
+        assertProblemInEitherOrder(scene, first, twin,
+                "cluster at " + twin.endpoint() + " was begun empty (history ");
+    }
+
+    private static Host twinOf(Scene scene, Host first) throws IOException {
+        return scene.host("m1", "--initial-advertise-peer-urls=" + first.peerUrl())
+                .knows(List.of(first));
+    }
+
+    /* The two have the same member ID, origin and term. */
+    @Row("two leaders under one cluster ID")
+    void diskIsCopied(Scene scene) throws Exception {
+        Host first = scene.cluster(1).getFirst();
+        first.close();
+        Host twin = twinOf(scene, first);
+        Path from = first.path("");
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, twin.path(from.relativize(file).toString()),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        first.serve();
+        twin.serve();
 
         for (int i = 0; i < 5; i++) {
             twin.put("side", "twin");

@@ -101,7 +101,9 @@ class StoppedMemberTest {
         MemberExport.LogEnd log = MemberExport.export(ServerConfig.builder("any", data).build(),
                 file);
 
-        assertThat(log).isEqualTo(new MemberExport.LogEnd(last.term(), last.index(), 2));
+        assertThat(log)
+                .isEqualTo(new MemberExport.LogEnd(last.term(), last.index(), 2, log.origin()));
+        assertThat(log.origin().history()).isNotZero();
         assertThat(files(data).equals(before)).as("the directory is unchanged").isTrue();
         assertThat(folder.resolve("to").toFile().list()).containsExactly("file");
         assertThat(restored(file, LAST)).isEqualTo(LAST);

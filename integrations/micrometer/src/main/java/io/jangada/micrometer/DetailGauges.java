@@ -29,7 +29,7 @@ final class DetailGauges implements RaftObserver {
             GroupProblem.LOG_UNREADABLE, GroupProblem.DISK_LOW, GroupProblem.SAVE_FAILED,
             GroupProblem.OUTNUMBERED, GroupProblem.NO_PROGRESS, GroupProblem.OLDER_PEER,
             GroupProblem.APPLY_HANGS, GroupProblem.APPLY_BLOCKED, GroupProblem.MEMBERS_DIFFER,
-            GroupProblem.FOUNDER_MISSING);
+            GroupProblem.FOUNDER_MISSING, GroupProblem.OTHER_HISTORY);
 
     private final MeterRegistry registry;
     private final Tags tags;

@@ -59,7 +59,7 @@ class ReleasedProtocolTest {
                     List.of(new MemberDetails.Follower(2, 6, 3, Duration.ofMillis(40))),
                     List.of(new MemberDetails.Problem("kind", "why")))),
             HOSTS, Map.of());
-    private static final GroupExport EXPORT = new GroupExport(new EntryId(3, 9), 2);
+    private static final GroupExport EXPORT = new GroupExport(new EntryId(3, 9), 2, 0);
     private static final StateChecksums COMPARISON = new StateChecksums(9, Map.of(1L, -7L, 2L, 8L),
             Set.of(3L));
     private static final AppliedState SNAPSHOT = new AppliedState(new EntryId(3, 9), MEMBERS);

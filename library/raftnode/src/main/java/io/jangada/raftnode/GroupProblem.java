@@ -24,6 +24,8 @@ public interface GroupProblem {
     String FOUNDER_MISSING = "founder-missing";
     /** This member has lost data, or a peer claims that. It does not vote meanwhile. With a loss, it refuses stale reads too. */
     String LOST_DATA = "lost-data";
+    /** A peer has another history of the group, so the two ignore each other (split brain). The explanation has their history IDs. */
+    String OTHER_HISTORY = "other-history";
     /** This member refuses commands, because its disk or those of too many others are full. */
     String DISK_FULL = "disk-full";
     /** This member lacks the free space to restart, to save, to take its leader's snapshot, or to set its old data aside for a repair. */

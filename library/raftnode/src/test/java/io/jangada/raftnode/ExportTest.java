@@ -62,7 +62,8 @@ class ExportTest {
 
         GroupExport export = export(survivor);
 
-        assertThat(export).isEqualTo(new GroupExport(old.node(survivor).status().last(), 1));
+        assertThat(export).isEqualTo(new GroupExport(old.node(survivor).status().last(), 1,
+                old.node(survivor).running().group().history().id().number()));
         assertThat(old.journal(survivor).lines()).as("the survivor").doesNotContain("last");
         Journal journal = new Journal();
         journal.takeAtMost(1);

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** One of {@link ThreeVoters} introduces itself as another release. Member 2 leads at first. */
 class OlderPeerTest {
+    /** The fields after the version, of a member that was never repaired: two flags, no log ID, and one history ID. */
+    private static final int TAIL_BYTES = 2 + 2 * Integer.BYTES + 2 * Long.BYTES + 1;
+
     private static final String ADVICE = "upgrade the cluster through 0.7.0, or stop all members and upgrade them together";
 
     private final ThreeVoters voters = new ThreeVoters();
@@ -182,9 +185,11 @@ class OlderPeerTest {
     @Test
     void newerPeerWithUnknownFieldsVotes() throws IOException {
         int version = ProtocolVersion.CURRENT + 1;
-        Bytes tail = new FieldWriter().int32(version).flag(false).flag(false).int32(0)
-                .bytes(Bytes.utf8("the fields of a later release")).toBytes();
-        show(3, introduction -> withoutVersion(introduction).concat(tail));
+        Bytes tail = Bytes.utf8("the fields of a later release");
+        show(3, introduction -> withoutVersion(introduction)
+                .concat(new FieldWriter().int32(version).toBytes())
+                .concat(introduction.slice(introduction.size() - TAIL_BYTES, introduction.size()))
+                .concat(tail));
         hosts.crash(2);
 
         voters.restartOn(1, cluster.disk(1));
@@ -209,8 +214,7 @@ class OlderPeerTest {
         hosts.pause();
     }
 
-    /** The version is the last field that a member writes, unless it was repaired. */
     private static Bytes withoutVersion(Bytes introduction) {
-        return introduction.slice(0, introduction.size() - Integer.BYTES);
+        return introduction.slice(0, introduction.size() - TAIL_BYTES - Integer.BYTES);
     }
 }

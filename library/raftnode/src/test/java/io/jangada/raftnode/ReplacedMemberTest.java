@@ -366,6 +366,8 @@ class ReplacedMemberTest {
         cluster.await(() -> hosts.node(1, 1).running().reported().votingRight().votes(),
                 "the end of the loss");
         cluster.stalls.forcesTake(3, Duration.ofMillis(10));
+        long lastIndex = leader.status().last().index();
+        cluster.await(() -> leader.status().last().index() > lastIndex, "the repair's promotion");
 
         hosts.done(leader.membership().promote(1));
 

@@ -192,7 +192,7 @@ class InterleavingsTest {
         record NoCore(BasicStatus basicStatus, Status status, long term, long leader)
                 implements
                     CoreView {}
-        return new Group(CONFIG, 1, new NoCore(null, null, 0, 0), AppliedState.NONE, null,
+        return new Group(CONFIG, 1, new NoCore(null, null, 0, 0), AppliedState.NONE, null, null,
                 entry -> entry, () -> 0, (_, _, _) -> Level.TRACE, _ -> {});
     }
 

@@ -73,6 +73,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
                 System.out.println("The log ends at term " + log.term() + ", index " + log.index());
                 System.out.println("Writes kept that the member did not know to be committed: "
                         + log.uncommittedCount());
+                System.out.println("Origin: the cluster was " + log.origin());
                 return 0;
             }
             return client.run((etcd, printer) -> {

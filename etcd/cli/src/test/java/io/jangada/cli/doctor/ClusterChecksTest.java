@@ -144,6 +144,23 @@ class ClusterChecksTest {
     }
 
     @Test
+    void twoHistoriesAreTwoOrigins() {
+        Origin first = Origin.PLAIN.inHistory(0xa);
+        List<Finding> found = report(List.of(of(first, 1, "a"),
+                of(Origin.PLAIN.inHistory(0xb), 2, "b"), of(first, 3, "c")), MEMBERS, "", "");
+
+        assertThat(found).singleElement().asString().contains("PROBLEM",
+                "one cluster at a, c was begun empty (history a); another cluster at b was begun empty (history b)");
+    }
+
+    @Test
+    void memberWithoutAHistoryIdContradictsNone() {
+        Origin first = Origin.PLAIN.inHistory(0xa);
+        assertThat(report(List.of(of(first, 1, "a"), of(Origin.PLAIN, 2, "b"), of(first, 3, "c")),
+                MEMBERS, "", "")).allMatch(one -> one.level() == Finding.Level.OK);
+    }
+
+    @Test
     void memberThatTellsNoOriginContradictsNone() {
         assertThat(report(List.of(of(Origin.PLAIN.forced(5), 1, "a"), judging(status(2), ""),
                 of(Origin.UNDECIDED, 3, "c")), MEMBERS, "", ""))

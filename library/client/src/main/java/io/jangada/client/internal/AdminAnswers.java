@@ -53,7 +53,8 @@ public final class AdminAnswers {
     }
 
     public static Bytes encode(GroupExport export) {
-        return new FieldWriter().entryId(export.last()).int64(export.uncommittedCount()).toBytes();
+        FieldWriter out = new FieldWriter().entryId(export.last()).int64(export.uncommittedCount());
+        return (export.history() == 0 ? out : out.int64(export.history())).toBytes();
     }
 
     public static Bytes encode(StateComparison comparison) {
@@ -106,7 +107,7 @@ public final class AdminAnswers {
     }
 
     public static GroupExport export(FieldReader in) {
-        return new GroupExport(in.entryId(), in.int64());
+        return new GroupExport(in.entryId(), in.int64(), in.hasMore() ? in.int64() : 0);
     }
 
     public static StateComparison comparison(FieldReader in) {

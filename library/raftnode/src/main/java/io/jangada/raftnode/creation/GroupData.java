@@ -19,6 +19,7 @@ import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.storage.WalWriter;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotWriter;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
         SnapshotDirectory snapshots,
         StoredMembers members, LongFunction<SessionUse> sessionUse, PromiseLedger ledger,
-        LossScope lossScope, BindingsFile bindings, ValidGenerations generations,
-        BooleanSupplier closing) {
+        LossScope lossScope, BindingsFile bindings, HistoryFile histories,
+        ValidGenerations generations, BooleanSupplier closing) {
 
     /** Work on the data of one group. */
     public interface Change<T> {
@@ -133,6 +134,7 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
         sessionUse.apply(group).delete();
         members.destroyed(group);
         bindings.delete(group);
+        histories.remove(group);
         ledger.forget(group);
         replaceLog(group, Tombstone.DESTROYED, last);
     }

@@ -21,11 +21,14 @@ public record OwnSurvivor(Group group, Supplier<RaftStatus> status, GroupStorage
     /** The answer to the {@link PeerMessage.LogEndWanted} of {@code survivor}. */
     public Bytes logEnd(long survivor) {
         GroupStatus own = group.status();
-        return group.isStopped() && (!isFenced() || own.isRemoved())
-                ? Bytes.EMPTY
-                : new FieldWriter().entryId(status.get().last())
-                        .flag(own.isRemoved() && !own.membership().lacks(survivor))
-                        .int64(status.get().commit()).flag(hasLoss()).toBytes();
+        if (group.isStopped() && (!isFenced() || own.isRemoved())) {
+            return Bytes.EMPTY;
+        }
+        FieldWriter out = new FieldWriter().entryId(status.get().last())
+                .flag(own.isRemoved() && !own.membership().lacks(survivor))
+                .int64(status.get().commit()).flag(hasLoss());
+        group.history().id().write(out);
+        return out.toBytes();
     }
 
     boolean hasLoss() {

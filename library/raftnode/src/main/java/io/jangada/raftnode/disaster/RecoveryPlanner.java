@@ -15,6 +15,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -161,7 +163,8 @@ public final class RecoveryPlanner {
                 boolean hasLeft = in.flag() && !group.members().contains(peer);
                 if (counts(end, hasLeft, known)) {
                     logs.put(peer,
-                            new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag()));
+                            new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag(),
+                                    in.hasMore() ? Optional.of(HistoryId.read(in)) : Optional.empty()));
                 }
             }
         });
@@ -254,7 +257,8 @@ public final class RecoveryPlanner {
 
     private Survivors survivors(RaftStatus own, Survey survey) {
         return new Survivors(survey.logs(), own.memberId(),
-                new Survivors.Log(own.last(), own.commit(), survivor.hasLoss()));
+                new Survivors.Log(own.last(), own.commit(), survivor.hasLoss(),
+                        Optional.of(group.history().id())));
     }
 
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {

@@ -3,10 +3,12 @@ package io.jangada.raftnode.disaster;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -15,6 +17,7 @@ import java.util.stream.Collectors;
  *
  * <p>These signs of a second history prevent a plan:
  * <ul>
+ * <li>Two survivors have different history IDs, or the log that looks most up to date lacks the ID that another has committed.
  * <li>One survivor has committed entries beyond the end of the log that looks most up to date.
  * <li>The most up-to-date log exists only on members that suspect data loss, while another survivor has entries and suspects no loss. This
  *     can be a false alarm: a member on an older copy of its directory may still have more data than the others.
@@ -22,11 +25,15 @@ import java.util.stream.Collectors;
  * </ul>
  */
 final class Survivors {
-    /** @param commit the highest index that the member knows to be committed */
-    record Log(EntryId end, long commit, boolean hasLoss) {
+    /**
+     * @param commit the highest index that the member knows to be committed
+     * @param history empty if the member runs release 0.7.0
+     */
+    record Log(EntryId end, long commit, boolean hasLoss, Optional<HistoryId> history) {
         @Override
         public String toString() {
             return "ends at " + end + ", with commit index " + commit
+                    + history.filter(HistoryId::isCommitted).map(id -> " in history " + id).orElse("")
                     + (hasLoss ? " (this member reports the problem lost-data)" : "");
         }
     }
@@ -60,8 +67,19 @@ final class Survivors {
         EntryId best = best().getValue().end();
         List<EntryId> intact = intact().values().stream().map(Log::end)
                 .filter(Generations::isPastStart).toList();
-        return (!intact.isEmpty() && !intact.contains(best))
+        return (!intact.isEmpty() && !intact.contains(best)) || haveTwoIds()
                 || logs.values().stream().anyMatch(log -> log.commit() > best.index());
+    }
+
+    /* Each generation has its own ID. The best log has all committed entries, although its member may not know that they are committed. */
+    private boolean haveTwoIds() {
+        Log best = best().getValue();
+        return logs.values().stream()
+                .filter(log -> Generations.range(log.end().term()) == Generations
+                        .range(best.end().term()))
+                .flatMap(log -> log.history().filter(id -> id.isCommitted() || log.equals(best))
+                        .stream())
+                .mapToLong(HistoryId::number).distinct().count() > 1;
     }
 
     @Override

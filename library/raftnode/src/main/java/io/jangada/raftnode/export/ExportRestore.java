@@ -66,6 +66,7 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         SnapshotMark first = new ExportFile(data.snapshots().disk(), export)
                 .read((head, state) -> firstSnapshot(head, state, config, guarded, standIn,
                         isDeclaredNew));
+        data.histories().beginAfter(config.group(), first.id());
         data.writeNow(config.group(), false, first,
                 new HardState(first.id().term(), 0, first.index()));
         return first.id();

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.export;
 
+import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.state.Group;
@@ -18,6 +19,12 @@ public record ExportTarget(Group group, long clusterId, Disk disk, Path file) {
                 new ExportFile.Head(clusterId, group.id(), tail), state,
                 isCancelled);
         return tail;
+    }
+
+    /** Describes an export with {@code tail}, of a member that knows the entries up to {@code commit} to be committed. */
+    GroupExport summary(LogTail tail, long commit) {
+        return new GroupExport(tail.last(), tail.uncommittedCount(commit),
+                group.history().id().number());
     }
 
     public IllegalStateException refusal(Object why) {

@@ -58,7 +58,7 @@ public record FailedExport(ExportTarget target, GroupData data, StateMachine<?> 
         }
         // Entries of an earlier term belong to a log that a snapshot has replaced.
         boolean isReplaced = !entries.isEmpty() && entries.getFirst().term() < base.last().term();
-        return target.write(LogTail.after(base, isReplaced ? List.of() : entries), state,
-                data.closing()).summary(commit);
+        return target.summary(target.write(LogTail.after(base, isReplaced ? List.of() : entries),
+                state, data.closing()), commit);
     }
 }

@@ -41,7 +41,7 @@ public record RunningExport(ExportTarget target, Supplier<RaftStatus> current, G
         List<Entry> entries = entriesFrom(applied);
         CompletableFuture<StateSnapshot> taken = new CompletableFuture<>();
         CompletableFuture<?> _ = taken.thenApply(state -> writeRunning(state, entries))
-                .thenAccept(tail -> done.complete(tail.summary(status.commit())))
+                .thenAccept(tail -> done.complete(target.summary(tail, status.commit())))
                 .exceptionally(failure -> {
                     done.completeExceptionally(failure);
                     return null;

@@ -22,7 +22,8 @@ public record Drops(ReportedGroup own, Forwarded forwarded, Peers peers, LossDet
         if (reason == Reason.OTHER_GENERATION) {
             recoveries.tell(Set.of(own.id()),
                     notice -> peers.send(sender, notice));
-        } else if (reason == Reason.OTHER_HISTORY && MessageFilter.isFromLeader(sent)) {
+        } else if ((reason == Reason.OTHER_HISTORY || reason == Reason.UNPROVEN_HISTORY)
+                && MessageFilter.isFromLeader(sent)) {
             losses.rivalHeard(own, sender);
         } else if (reason == Reason.UNCHECKED_MEMBER_LIST) {
             own.firstEntries().maybeAskAgain(sender);

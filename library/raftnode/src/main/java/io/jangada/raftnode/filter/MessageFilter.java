@@ -61,11 +61,14 @@ public final class MessageFilter {
         if (now.has(Fact.SENDER_REFUSED)) {
             return new Drop(Reason.REFUSED_RUN);
         }
-        if (now.has(Fact.ON_ITS_OWN)) {
+        if (now.has(Fact.ON_ITS_OWN) || now.has(Fact.SENDER_OF_OTHER_HISTORY)) {
             return new Drop(Reason.OTHER_HISTORY);
         }
         if (now.terms().ownPart(header) == null) {
             return new Drop(Reason.OTHER_GENERATION);
+        }
+        if (now.has(Fact.SENDER_HISTORY_UNPROVEN)) {
+            return new Drop(Reason.UNPROVEN_HISTORY);
         }
         return now.has(Fact.MAY_BE_DISOWNED) || mayBeStrayTo(now)
                 ? new Drop(Reason.MAY_BE_STRAY)
@@ -86,7 +89,8 @@ public final class MessageFilter {
         boolean isForwarded = message instanceof Message.ReadIndexRequest
                 || message instanceof Message.Propose;
         boolean leadsOrCampaigns = isFromLeader(message) || message instanceof Message.VoteRequest;
-        if (now.has(Fact.ON_ITS_OWN) && leadsOrCampaigns) {
+        if (now.has(Fact.SENDER_OF_OTHER_HISTORY)
+                || (now.has(Fact.ON_ITS_OWN) && leadsOrCampaigns)) {
             return Reason.OTHER_HISTORY;
         }
         if (now.has(Fact.SENDER_REFUSED)) {
@@ -94,6 +98,9 @@ public final class MessageFilter {
         }
         if (now.has(Fact.ON_ITS_OWN) && isForwarded && now.members().lacks(message.from())) {
             return Reason.NOT_A_MEMBER;
+        }
+        if (leadsOrCampaigns && now.has(Fact.SENDER_HISTORY_UNPROVEN)) {
+            return Reason.UNPROVEN_HISTORY;
         }
         if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
             return Reason.MAY_BE_STRAY;

@@ -35,7 +35,7 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
     public boolean receive(Message sent) {
         own.fence().hear(sent);
         GroupStatus status = own.group().status();
-        return switch (MessageFilter.decide(sent, situations.of(sent.from(), status))) {
+        return switch (MessageFilter.decide(sent, situations.of(sent.from(), sent, status))) {
             case Verdict.Pass(Message message) -> {
                 own.acknowledgements().record(message);
                 yield deliver(message);
@@ -60,7 +60,7 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
         own.fence().hear(header);
         boolean isWellAddressed = header.to() == own.group().memberId() && header.from() == from;
         if (MessageFilter.decideSnapshot(header, isWellAddressed,
-                situations.of(from, own.group().status())) instanceof Verdict.Drop(Reason reason)) {
+                situations.of(from, header, own.group().status())) instanceof Verdict.Drop(Reason reason)) {
             drops.count(reason);
             return Optional.empty();
         }

@@ -11,12 +11,14 @@ public enum Reason {
     MISADDRESSED,
     /** The sender runs another group with the same number. */
     OTHER_GENERATION,
-    /** This member is the only voter or was left behind, so the sender leads or campaigns in another history. */
+    /** The sender has another history ID. Or it leads or campaigns, although this member is the only voter or was left behind. */
     OTHER_HISTORY,
     /** The sender runs on a directory that lacks the run that this member has recorded for it. */
     REFUSED_RUN,
     /** A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
     NOT_A_MEMBER,
+    /** The sender leads or campaigns, and its report does not show this member's history. */
+    UNPROVEN_HISTORY,
     /** This member's log may stem from another history, and a peer's next report or answer tells. */
     MAY_BE_STRAY,
     /** This member has lost data, and takes nothing before its demotion is committed and its old data is set aside. */

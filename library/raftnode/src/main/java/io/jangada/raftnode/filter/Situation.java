@@ -40,6 +40,10 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         REFUSES_COMMANDS,
         /** This member does not accept the sender's run. */
         SENDER_REFUSED,
+        /** The sender's log has another history ID. */
+        SENDER_OF_OTHER_HISTORY,
+        /** This member's history ID counts, and the sender has not shown that its log continues that history. */
+        SENDER_HISTORY_UNPROVEN,
         /** The sender has not reported yet, or names a run that this directory lacks. */
         SENDER_MAY_PROVE_LOSS,
         /** The sender has checked this member for lost data. */

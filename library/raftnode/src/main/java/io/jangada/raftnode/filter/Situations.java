@@ -2,6 +2,7 @@
 package io.jangada.raftnode.filter;
 
 import io.jangada.raft.BasicStatus;
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.filter.Situation.Fact;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.repair.FirstEntries;
@@ -23,7 +24,7 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
     private static final long WAITING_BYTES_MAX = Math.min(256L << 20,
             Runtime.getRuntime().maxMemory() / 8);
 
-    Situation of(long sender, GroupStatus status) {
+    Situation of(long sender, Message sent, GroupStatus status) {
         VotingRight right = own.votingRight();
         FirstEntries list = own.firstEntries();
         RepairStep step = right.step();
@@ -39,6 +40,9 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
         maybeAdd(facts, Fact.BACKLOGGED, writer.waitingBytes() > WAITING_BYTES_MAX);
         maybeAdd(facts, Fact.REFUSES_COMMANDS, own.group().leads() && status.refusal().isPresent());
         maybeAdd(facts, Fact.SENDER_REFUSED, ledger.isRefused(sender));
+        maybeAdd(facts, Fact.SENDER_OF_OTHER_HISTORY, own.otherHistories().includes(sender));
+        maybeAdd(facts, Fact.SENDER_HISTORY_UNPROVEN,
+                !own.otherHistories().mayFollow(sender, sent));
         maybeAdd(facts, Fact.SENDER_MAY_PROVE_LOSS, losses.mayProveLoss(sender));
         maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));

@@ -26,6 +26,7 @@ import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.Losses;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.NewDirectory;
+import io.jangada.raftnode.repair.OtherHistories;
 import io.jangada.raftnode.repair.OwnReports;
 import io.jangada.raftnode.repair.PagedReports;
 import io.jangada.raftnode.repair.PromiseLedger;
@@ -38,6 +39,7 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.storage.GroupStorage;
 import java.io.IOException;
@@ -71,6 +73,7 @@ public final class LossDetection {
     private final GroupsWithoutData withoutData;
     private final OwnReports reports;
     private final PagedReports pages;
+    private final HistoryFile histories;
     private final Run run;
     private final Executor fileWork;
     private final AtomicInteger startCount = new AtomicInteger();
@@ -79,8 +82,10 @@ public final class LossDetection {
 
     public LossDetection(Peers peers, Groups<ReportedGroup> groups, MemberFile file,
             PromiseLedger ledger,
-            LossScope scope, NewDirectory directory, Clock clock, Executor fileWork) {
+            LossScope scope, NewDirectory directory, HistoryFile histories, Clock clock,
+            Executor fileWork) {
         this.directory = directory;
+        this.histories = histories;
         this.fileWork = fileWork;
         this.peers = peers;
         this.groups = groups;
@@ -115,6 +120,7 @@ public final class LossDetection {
         var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown),
+                new OtherHistories(group, inbox, fence, right, ledger, witnesses, peers),
                 new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork,
                         () -> mayBeDisowned(right, group)));
     }
@@ -150,10 +156,13 @@ public final class LossDetection {
         tracked.keySet().retainAll(recipients);
     }
 
-    /** Saves the peers' terms and commit indexes, if that is due at {@code tick}. */
+    /** Saves the peers' terms and commit indexes and the new history IDs, if that is due at {@code tick}. */
     void maybeSave(int tick) {
         if (tick % SAVE_TICKS == 0) {
             ledger.save(peers.members());
+            if (!histories.isSaved()) {
+                fileWork.execute(histories::maybeSave);
+            }
         }
     }
 
@@ -171,6 +180,7 @@ public final class LossDetection {
         return before == null || !before.follows().equals(report.follows())
                 || !before.asks().equals(report.asks()) || !before.losses().equals(report.losses())
                 || !before.logIds().equals(report.logIds())
+                || !before.histories().equals(report.histories())
                 || before.isProvisional() != report.isProvisional();
     }
 
@@ -237,7 +247,7 @@ public final class LossDetection {
                 && sendsPages() && !group.votingRight().isWarned(message.to());
     }
 
-    /** Tells {@code group}, which is {@linkplain VotingRight#isOnItsOwn on its own}, that {@code leader} leads others. Any thread. */
+    /** Tells {@code group}, that it has dropped a message of {@code leader}, which may lead another history. Any thread. */
     public void rivalHeard(ReportedGroup group, long leader) {
         Introduction last = peers.introduction(leader);
         group.inbox().post(new GroupEvent.RivalHeard(

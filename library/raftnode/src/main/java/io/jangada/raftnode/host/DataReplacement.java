@@ -192,6 +192,7 @@ final class DataReplacement implements GroupPart {
     void cleared() {
         work = Work.DONE;
         dueNanos = group.nanos() + SNAPSHOT_WAIT_MAX.toNanos();
+        group.history().clear();
         repair.votingRight().logCleared();
     }
 

@@ -137,6 +137,9 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
             if (!append.snapshot().isEmpty()) {
                 parts.snapshots.accepted(append.snapshot().id());
             }
+            if (parts.group.history().follow(append, parts.core.leader())) {
+                host.introductions.announceChange(parts.group.id());
+            }
             parts.log.submit(append.withResponses(voteRequests));
             reportLoad(append.entries().size());
         });
@@ -314,8 +317,13 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
                 }
             }
             case GroupEvent.RemovedBy(long peer) -> parts.group.removedBy(peer);
-            case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) ->
-                parts.repair.rivalHeard(leader, knewLostRun);
+            case GroupEvent.RivalHeard(Member leader, boolean knewLostRun) -> {
+                if (parts.repair.votingRight().isOnItsOwn()) {
+                    parts.repair.rivalHeard(leader, knewLostRun);
+                } else {
+                    parts.reported().otherHistories().leaderHeard(leader);
+                }
+            }
             case GroupEvent.VotingRightChanged(boolean votes) -> votingRightChanged(votes);
             case GroupEvent.Demoted(long peer, var demotion) ->
                 parts.replacement.demoted(peer, demotion);

@@ -59,6 +59,7 @@ import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.storage.FairScheduler;
 import io.jangada.raftnode.storage.LogMemory;
 import io.jangada.raftnode.storage.SlowDisk;
@@ -132,6 +133,7 @@ public final class OpenHost {
     final UnknownGroups unknownGroups;
     final MemberFile memberFile;
     final BindingsFile bindings;
+    final HistoryFile histories;
     final StrayLogs strays;
     final PromiseLedger ledger;
     final MixedVolumes volumes;
@@ -169,6 +171,7 @@ public final class OpenHost {
                 this::fail);
         Run run = memberFile.saved().run();
         bindings = new BindingsFile(from.disk(), from.walDirectory(), from.identity());
+        histories = new HistoryFile(from.disk(), from.walDirectory(), from.identity());
 
         clock = from.loops().clock();
         suspendableClock = new GroupClock(clock);
@@ -208,7 +211,7 @@ public final class OpenHost {
         strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
         ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
         lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope,
-                newDirectory, clock, fileWork);
+                newDirectory, histories, clock, fileWork);
         introductions = new Introductions(peers, voting, lossDetection,
                 new PeerRemovals(peers, voting, formerGroups, ledger, heartbeats,
                         groups.view(RunningNode::reads), nodeLoop),
@@ -218,7 +221,8 @@ public final class OpenHost {
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
-                from::sessionUse, ledger, lossScope, bindings, generations, closing::get);
+                from::sessionUse, ledger, lossScope, bindings, histories, generations,
+                closing::get);
         lifeCycle = new LifeCycle(from, transport, groups, new GroupCreation(data, peers, bursts),
                 new LogStart(data, memberFile, bursts, logIsLost),
                 newDirectory, peers, introductions, bursts, fileTasks, this::assemble);

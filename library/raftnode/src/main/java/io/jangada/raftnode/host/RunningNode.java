@@ -71,6 +71,7 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.state.OwnHistory;
 import io.jangada.raftnode.state.Sleep;
 import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.storage.GroupStorage;
@@ -186,6 +187,8 @@ public final class RunningNode<R> {
         EntryId end = new EntryId(storage.durable().term(),
                 loaded.isMismatched() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
         host.strays.start(id, end);
+        OwnHistory history = new OwnHistory(id, host.histories);
+        history.load(host.writer.stored(id), applied.index());
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
         }
@@ -197,9 +200,10 @@ public final class RunningNode<R> {
         core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
         var health = new PeerHealth(id, host.peers, host.heartbeats,
-                peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership()));
-        group = new Group(config, memberId, engine, applied, health, SessionSearch.standIn(machine),
-                host.clock, host.bursts, effects);
+                peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership())
+                        && !reported().otherHistories().includes(peer));
+        group = new Group(config, memberId, engine, applied, health, history,
+                SessionSearch.standIn(machine), host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
         node = engine.newNode();
         applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail, saves != null);
@@ -356,6 +360,8 @@ public final class RunningNode<R> {
         host.writer.unreadable(group.id()).ifPresent(
                 why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
         if (!status.stopped()) {
+            reported.otherHistories().explain().ifPresent(why -> problems
+                    .addFirst(new MemberDetails.Problem(GroupProblem.OTHER_HISTORY, why)));
             problems.addAll(snapshots.problems());
             replacement.problem().ifPresent(problems::add);
             firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);

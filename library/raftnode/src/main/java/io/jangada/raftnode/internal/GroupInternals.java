@@ -14,6 +14,7 @@ import io.jangada.raftnode.host.OpenHost;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
@@ -24,10 +25,12 @@ import io.jangada.raftnode.trace.internal.LogListener;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The one way by which Jangada's other modules reach what the API of a group does not show. Not for applications. Thread-safe; never
@@ -244,6 +247,18 @@ public final class GroupInternals {
     /** Whether this member may have written another history than the group, alone or with other members. */
     public boolean isLeftBehind() {
         return node.reported().votingRight().isLeftBehind();
+    }
+
+    /** The committed ID of this member's history; 0 if it has none. */
+    public long history() {
+        HistoryId id = node.reported().history();
+        return id.isCommitted() ? id.number() : 0;
+    }
+
+    /** The connected peers that this member ignores because they have another history, with the IDs of those histories. */
+    public Map<Long, Long> otherHistories() {
+        return node.reported().otherHistories().byPeer().entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, peer -> peer.getValue().number()));
     }
 
     /** Whether too many voters have lost data for an election. */

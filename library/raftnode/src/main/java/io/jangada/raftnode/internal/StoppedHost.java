@@ -35,6 +35,8 @@ import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
+import io.jangada.raftnode.state.HistoryFile;
+import io.jangada.raftnode.state.OwnHistory;
 import io.jangada.raftnode.storage.StartPlan;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
@@ -245,7 +247,10 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         try (SnapshotStore snapshots = openSnapshots()) {
             TailEnd end = readTail(config, plan(config, machine, snapshots, stored), stored, true,
                     page -> page.applyTo(machine, config));
-            return new GroupExport(end.state().last(), end.uncommittedCount());
+            var history = new OwnHistory(group, new HistoryFile(disk, walDirectory, identity));
+            history.read(stored, 0);
+            return new GroupExport(end.state().last(), end.uncommittedCount(),
+                    history.id().number());
         }
     }
 
@@ -302,6 +307,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             bindings.clear(new EntryId(term, last.index()),
                     AppliedMembership.ids(end.state().confState()));
             bindings.save();
+            new HistoryFile(disk, walDirectory, identity).beginAfter(group,
+                    changes.isEmpty() ? last : changes.getLast().id());
             if (snapshots.hasAfter(group, last.index())
                     && snapshots.newest(group).filter(file -> file.id().index() > last.index())
                             .isPresent()) { // The old leader sent it, and this member never installed it.

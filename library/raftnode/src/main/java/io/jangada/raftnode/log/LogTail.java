@@ -16,7 +16,6 @@ import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupLimits;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
@@ -93,10 +92,10 @@ public record LogTail(AppliedState base, List<Entry> entries) {
         return members;
     }
 
-    /** Describes this tail for a member that knows the entries up to {@code commit} to be committed. */
-    public GroupExport summary(long commit) {
-        return new GroupExport(last(), entries.stream()
-                .filter(entry -> entry.index() > commit && !entry.data().isEmpty()).count());
+    /** The number of commands and changes after the index {@code commit}. */
+    public long uncommittedCount(long commit) {
+        return entries.stream().filter(entry -> entry.index() > commit && !entry.data().isEmpty())
+                .count();
     }
 
     /**

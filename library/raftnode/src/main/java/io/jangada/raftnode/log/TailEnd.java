@@ -29,7 +29,7 @@ public record TailEnd(AppliedState state, long uncommittedCount) {
                     state.index() + 1, loaded.storage().lastIndex());
             reader.accept(page);
             state = new AppliedState(page.last(), page.members());
-            uncommittedCount += page.summary(commit).uncommittedCount();
+            uncommittedCount += page.uncommittedCount(commit);
         }
         return new TailEnd(state, uncommittedCount);
     }

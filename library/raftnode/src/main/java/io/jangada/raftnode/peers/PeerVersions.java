@@ -24,6 +24,12 @@ public final class PeerVersions {
         return last == null ? 0 : last.programVersion();
     }
 
+    /** Whether one of {@code members} runs a release without history IDs. */
+    public boolean lacksHistories(Set<Long> members) {
+        return members.stream()
+                .anyMatch(id -> peers.introduction(id) != null && !peers.knowsHistories(id));
+    }
+
     /** The lowest version among {@code members}. A member that has not introduced itself counts as version 1. */
     public int lowest(Set<Long> members) {
         int lowest = own;

@@ -14,6 +14,7 @@ import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Stalls;
+import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -161,6 +162,12 @@ public final class Peers {
     /** Whether {@code id} is this host, or a peer whose latest introduction names a release that this host talks to. */
     public boolean isAccepted(long id) {
         return id == memberId || introduction(id) != null;
+    }
+
+    /** Whether the peer's latest introduction names a release that reports history IDs. */
+    public boolean knowsHistories(long id) {
+        Introduction last = introduction(id);
+        return last != null && last.protocolVersion() >= ProtocolVersion.HISTORIES;
     }
 
     /** Whether the peer's latest introduction names a release before 0.7.0. False if it has sent none. */

@@ -18,6 +18,7 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.PeerVersions;
 import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.state.Agreement;
@@ -124,7 +125,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
             return refuse(logged, refusal.get());
         }
         CompletableFuture<ProposalResult<R>> result = begin(logged);
-        long sequence = commands.nextSequence();
+        long sequence = maybeTag(commands.nextSequence());
         if (!maybePost(commands.command(Envelope.seal(proposer, sequence, logged), sequence, result,
                 deadlineTick()), term)) {
             result.complete(refused(DropReason.OVERLOADED));
@@ -152,12 +153,19 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     private void propose(ConfChange change, long membershipIndex,
             CompletableFuture<MembershipResult> result) {
-        long sequence = changes.nextSequence();
+        long sequence = maybeTag(changes.nextSequence());
         if (!maybePost(changes.change(ConfChangeEntries.seal(change, group.memberId(), sequence),
                 sequence, result, deadlineTick()), membershipIndex)) {
             result.complete(
                     new MembershipResult.Refused(DropReason.OVERLOADED, group.status().leader()));
         }
+    }
+
+    /* This proposal may become the first entry with data. Beside release 0.7.0, a new group gets no ID, which that member could lose. */
+    private long maybeTag(long sequence) {
+        return group.history().id().isCommitted() || versions.lacksHistories(group.members())
+                ? sequence
+                : HistoryId.tagged(sequence);
     }
 
     private Optional<DropReason> refusal(int version, long term) {

@@ -94,6 +94,7 @@ public final class LossCheck {
     /** Takes the runs and the logs in the report of {@code peer}. */
     public void receiveReport(long peer, Report report) {
         witnesses.receiveReport(peer, report);
+        forEach(report.histories(), (group, _) -> group.otherHistories().reportedBy(peer));
         if (witnesses.knewLostRun(peer)) {
             forEach(report.durable(), (group, log) -> spared.peerHas(peer, group, log));
         }
@@ -194,8 +195,12 @@ public final class LossCheck {
                 }
             });
         }
-        forEach(answer.bindings(), (group, binding) -> group.repair().peerBinds(peer, binding,
-                ledger.lastReport(peer, group.id()).durable()));
+        forEach(answer.bindings(), (group, binding) -> {
+            if (!group.otherHistories().isApart(peer)) {
+                group.repair().peerBinds(peer, binding,
+                        ledger.lastReport(peer, group.id()).durable());
+            }
+        });
     }
 
     /* Those promises belong to the excused run. */

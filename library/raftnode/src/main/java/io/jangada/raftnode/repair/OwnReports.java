@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.VotingRight.State;
@@ -53,6 +54,7 @@ public final class OwnReports {
         Set<Long> asks = new TreeSet<>();
         Map<Long, Report.Loss> losses = new TreeMap<>();
         Map<Long, Long> logIds = new TreeMap<>();
+        Map<Long, HistoryId> histories = new TreeMap<>();
         for (ReportedGroup group : groups.all()) {
             Report.Loss loss = loss(group, record);
             if (loss != null) {
@@ -65,21 +67,24 @@ public final class OwnReports {
             if (logId != 0) {
                 logIds.put(group.id(), logId);
             }
+            histories.put(group.id(), group.history());
         }
-        return report(peer, record, GroupSet.of(asks), durable, losses, logIds);
+        histories.values().removeIf(HistoryId.NONE::equals);
+        return report(peer, record, GroupSet.of(asks), durable, losses, logIds, histories);
     }
 
     /** The report that names only the runs, and leaves the groups to pages. Any thread. */
     public Report pagedReport(long peer) {
-        return report(peer, file.saved(), GroupSet.ANY, Map.of(), Map.of(), Map.of());
+        return report(peer, file.saved(), GroupSet.ANY, Map.of(), Map.of(), Map.of(), Map.of());
     }
 
     private Report report(long peer, MemberRecord record, GroupSet asks, Map<Long, EntryId> logs,
-            Map<Long, Report.Loss> losses, Map<Long, Long> logIds) {
+            Map<Long, Report.Loss> losses, Map<Long, Long> logIds,
+            Map<Long, HistoryId> histories) {
         Run named = witnesses.namedBy(peer);
         return new Report(record.run(), witnesses.mayFollow(peer, named) ? named : Run.NONE,
                 record.peers.getOrDefault(peer, Run.NONE), asks, logs, losses, logIds,
-                record.ranElsewhere(named) && record.isProvisional,
+                histories, record.ranElsewhere(named) && record.isProvisional,
                 witnesses.isDisowned(named));
     }
 
@@ -87,7 +92,7 @@ public final class OwnReports {
     GroupReport report(long peer, ReportedGroup group) {
         Report.Loss loss = loss(group, file.saved());
         return new GroupReport(group.storage().durable(), asks(group, peer, loss),
-                loss, group.votingRight().logId());
+                loss, group.votingRight().logId(), group.history());
     }
 
     /** A report names a loss only once that is on the disk; until then it keeps asking about the group. */

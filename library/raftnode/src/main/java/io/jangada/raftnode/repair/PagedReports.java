@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Electorate;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.state.Groups;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * a group reports      if
- * at once              it starts, or its right to vote, its loss or its members change
+ * at once              it starts, or its right to vote, its loss, its history ID or its members change
  * at once to one peer  that peer's report has changed, and the group still asks
  * within a second      its term or commit index has moved, or its binding is cleared and a peer's report has changed
  * once a second        it has a recorded loss, or it still asks and has its turn
@@ -38,7 +39,8 @@ public final class PagedReports {
 
     /** The facts about a group whose change cannot wait. Each start of a group has its own {@code right}. */
     private record Urgent(VotingRight right, VotingRight.State state, Report.@Nullable Loss loss,
-            long logId, Electorate own, Electorate ofPeers, List<Long> askedAgain) {}
+            long logId, Electorate own, Electorate ofPeers, List<Long> askedAgain,
+            HistoryId history) {}
 
     /** A group at the last update, and the peers to which it reports. */
     private record Seen(ReportedGroup group, Urgent urgent, EntryId durable, List<Long> peers) {}
@@ -85,7 +87,7 @@ public final class PagedReports {
         VotingRight right = group.votingRight();
         Urgent urgent = new Urgent(right, right.state(), OwnReports.loss(group, file.saved()),
                 right.logId(), group.status().electorate(), right.peersElectorate(),
-                group.firstEntries().asked());
+                group.firstEntries().asked(), group.history());
         EntryId durable = group.storage().durable();
         if (before == null || !before.urgent().equals(urgent)) {
             share(group, urgent);

@@ -67,7 +67,7 @@ final class PeerReports {
         GroupReport report = reports.get(group);
         GroupReport last = report == null ? others.about(group) : report;
         return isRefused && last.votes()
-                ? new GroupReport(last.durable(), true, null, last.logId())
+                ? new GroupReport(last.durable(), true, null, last.logId(), last.history())
                 : last;
     }
 

@@ -9,6 +9,7 @@ import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.PagesWanted;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 public final class PromiseLedger {
     /** How long a run counts as alive after its last report. */
     private static final long ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null, 0);
+    private static final GroupReport UNKNOWN = new GroupReport(EntryId.ZERO, true, null, 0,
+            HistoryId.NONE);
 
     private record Heard(Run run, long nanos) {}
 
@@ -92,6 +94,12 @@ public final class PromiseLedger {
     /** Whether {@code peer} has started {@code group}, and reports no log of it. */
     public boolean isJoining(long peer, long group) {
         return of(peer).reports(group) && lastReport(peer, group).durable().index() == 0;
+    }
+
+    /** Whether the current run of {@code peer} reports about {@code group}. Any thread. */
+    boolean hasReport(long peer, long group) {
+        PeerReports known = peers.get(peer);
+        return known != null && known.reports(group);
     }
 
     /** The log of {@code peer} in {@code group}. Any thread. */
@@ -269,13 +277,14 @@ public final class PromiseLedger {
                 .filter(last -> clock.nanos() - last.nanos() < ALIVE_NANOS).map(Heard::run);
     }
 
-    /* A member cannot repair a peer that has another generation of the group. */
+    /* A member cannot repair a peer that has another generation or another history of the group. */
     private List<ReportedGroup> withLoss(Report report) {
         if (report.losses().isEmpty()) {
             return List.of();
         }
         return report.losses().keySet().stream().sorted().map(groups::get).filter(Objects::nonNull)
-                .filter(group -> group.fence().isOwn(report.about(group.id()).durable()))
+                .filter(group -> group.fence().isOwn(report.about(group.id()).durable())
+                        && !group.otherHistories().includes(report.about(group.id())))
                 .toList();
     }
 
@@ -289,7 +298,7 @@ public final class PromiseLedger {
         GroupSet usedGroups = usedGroups(peer, report, roomBytes);
         roomBytes -= usedGroups.named().size() * Long.BYTES;
         for (long id : new TreeSet<>(report.asks().named())) {
-            ReportedGroup group = groups.get(id);
+            ReportedGroup group = sharedGroup(id, report);
             if (group != null && !group.status().electorate().voters().isEmpty()) {
                 Electorate voters = group.status().electorate();
                 EntryId log = report.durable().getOrDefault(id, EntryId.ZERO);
@@ -313,6 +322,12 @@ public final class PromiseLedger {
                 file.saved().run(), usedGroups));
     }
 
+    /* The voters and bindings of one history mean nothing in another. */
+    private @Nullable ReportedGroup sharedGroup(long id, Report report) {
+        ReportedGroup group = groups.get(id);
+        return group == null || group.otherHistories().includes(report.about(id)) ? null : group;
+    }
+
     /* A peer on another directory is about to judge its logs (StrayLogs). A report may come later, or omit a group that has not started. */
     private GroupSet usedGroups(long peer, Report report, int roomBytes) {
         if (isAcceptable(peer, report) || recorded(peer).sharesDirectory(report.run())) {
@@ -330,7 +345,7 @@ public final class PromiseLedger {
     private Map<Long, Binding> missedBindings(long peer, Report report) {
         Map<Long, Binding> missed = new HashMap<>();
         for (long id : report.groups()) {
-            ReportedGroup group = groups.get(id);
+            ReportedGroup group = sharedGroup(id, report);
             if (group == null) {
                 continue;
             }

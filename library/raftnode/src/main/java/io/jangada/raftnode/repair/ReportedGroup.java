@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AlreadyBegunException;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
  */
 public record ReportedGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
         GroupStorage storage, Acknowledgements acknowledgements, FirstEntries firstEntries,
-        GroupRepair repair) {
+        OtherHistories otherHistories, GroupRepair repair) {
 
     public long id() {
         return group.id();
@@ -39,6 +40,11 @@ public record ReportedGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnc
 
     public GroupStatus status() {
         return group.status();
+    }
+
+    /** The history of this member's log. */
+    public HistoryId history() {
+        return group.history().id();
     }
 
     public SkippedEntries skipped() {

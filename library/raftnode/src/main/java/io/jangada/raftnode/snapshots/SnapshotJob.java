@@ -46,6 +46,7 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
         waiting.close();
         try (state) {
             agreement.save(state.at().last());
+            group.history().save();
             if (!maybeSaveBindings()) {
                 return;
             }

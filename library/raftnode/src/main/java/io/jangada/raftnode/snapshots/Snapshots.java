@@ -226,6 +226,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             agreement.ofSnapshot()
                     .ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
             bindings.ofSnapshot().ifPresent(roster::add);
+            group.history().id().carrier().ifPresent(roster::add);
             return new Snapshot(newest.at().last(), newest.at().confState(),
                     MemberAddresses.encode(roster, Manifest.offerOf(newest)));
         }
@@ -513,6 +514,7 @@ public final class Snapshots implements GroupPart, SnapshotSource {
                             + " the group stops on this member; run the same application version and state machine as the leader",
                     wrongProgram);
         }
+        group.history().offered(offer.header().snapshot());
         bindings.offered(offer.header().snapshot());
         return incoming.receive(offer);
     }

@@ -45,6 +45,7 @@ public final class Group {
     private final CoreView core;
     private final PeerHealth health;
     private final SkippedEntries skipped;
+    private final OwnHistory history;
     private final Clock clock;
     private final Consumer<GroupEffect> out;
     private final Observers observers = new Observers(this);
@@ -82,11 +83,12 @@ public final class Group {
 
     /** A follower that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
     public Group(GroupConfig config, long memberId, CoreView core, AppliedState applied,
-            PeerHealth health,
+            PeerHealth health, OwnHistory history,
             UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
             Consumer<GroupEffect> out) {
         this.config = config;
         this.health = health;
+        this.history = history;
         this.clock = clock;
         this.out = out;
         this.levels = levels;
@@ -369,6 +371,10 @@ public final class Group {
 
     public SkippedEntries skipped() {
         return skipped;
+    }
+
+    public OwnHistory history() {
+        return history;
     }
 
     public boolean isThrottled() {

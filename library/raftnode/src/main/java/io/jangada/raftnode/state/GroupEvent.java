@@ -226,7 +226,7 @@ public sealed interface GroupEvent {
     /** According to {@code peer}, this member was removed for good. */
     record RemovedBy(long peer) implements FromPeers {}
 
-    /** This member is on its own in the group, and has heard another leader. */
+    /** This member has heard a leader that it does not follow: it is on its own in the group, or their history IDs differ. */
     record RivalHeard(Member leader, boolean knewLostRun) implements FromPeers, Quiet {}
 
     /** The peers' answers have changed this member's {@code VotingRight}. */

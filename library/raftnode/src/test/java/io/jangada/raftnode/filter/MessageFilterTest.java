@@ -16,6 +16,7 @@ import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.PeerLog;
 import java.util.EnumSet;
@@ -47,6 +48,14 @@ class MessageFilterTest {
             heartbeat       | ON_ITS_OWN                       | drop other-history
             campaign        | ON_ITS_OWN                       | drop other-history
             acknowledgement | ON_ITS_OWN                       | pass
+            append          | SENDER_OF_OTHER_HISTORY SENDER_REFUSED | drop other-history
+            acknowledgement | SENDER_OF_OTHER_HISTORY          | drop other-history
+            pre-vote        | SENDER_OF_OTHER_HISTORY          | drop other-history
+            proposal        | SENDER_OF_OTHER_HISTORY          | drop other-history
+            append          | SENDER_HISTORY_UNPROVEN          | drop unproven-history
+            heartbeat       | SENDER_HISTORY_UNPROVEN          | drop unproven-history
+            campaign        | SENDER_HISTORY_UNPROVEN          | drop unproven-history
+            acknowledgement | SENDER_HISTORY_UNPROVEN          | pass
             append          | SENDER_REFUSED                   | drop refused-run
             read            | SENDER_REFUSED                   | drop refused-run
             proposal        | ON_ITS_OWN outsider              | drop not-a-member
@@ -105,6 +114,8 @@ class MessageFilterTest {
             STOPPED          | true  | drop stopped
             SENDER_REFUSED   | true  | drop refused-run
             ON_ITS_OWN       | true  | drop other-history
+            SENDER_OF_OTHER_HISTORY | true | drop other-history
+            SENDER_HISTORY_UNPROVEN | true | drop unproven-history
             later-generation | true  | drop other-generation
             MAY_BE_DISOWNED  | true  | drop may-be-stray
             SENDER_MAY_PROVE_LOSS       | true | drop may-be-stray
@@ -193,7 +204,8 @@ class MessageFilterTest {
         var terms = new Fence.Terms(words.contains("later-generation") ? 2 : 0,
                 words.contains("ended-generation") ? 2 : 0);
         ConfState members = words.contains("outsider") ? ConfState.ofVoters(List.of(1L)) : THREE;
-        var log = new PeerLog(2, new GroupReport(LAST, words.contains("asking"), null, 0),
+        var log = new PeerLog(2,
+                new GroupReport(LAST, words.contains("asking"), null, 0, HistoryId.NONE),
                 words.contains("replaced")
                         ? new Binding(new EntryId(5, 40), 40, 77, false)
                         : Binding.NONE);

@@ -8,6 +8,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.Report;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class PeerLogTest {
     void onlyTheBoundLogOfACheckedPeerCounts(String name, boolean asks, long token, long logId,
             long boundId, long boundToken, boolean isVoter, boolean follows, boolean isIntact) {
         var report = new GroupReport(EntryId.ZERO, asks,
-                token == 0 ? null : new Report.Loss(token, true), logId);
+                token == 0 ? null : new Report.Loss(token, true), logId, HistoryId.NONE);
         var binding = new Binding(new EntryId(5, Math.max(boundId, 40)), boundId, boundToken,
                 false);
         var members = AppliedMembership.of(50,

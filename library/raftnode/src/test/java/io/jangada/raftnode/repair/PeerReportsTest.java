@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.GroupSet;
+import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
@@ -17,8 +18,9 @@ import org.junit.jupiter.api.Test;
 class PeerReportsTest {
     private static final Report FIRST = paged(1);
     private static final EntryId LOG = new EntryId(3, 40);
-    private static final GroupReport VOTES = new GroupReport(LOG, false, null, 0);
-    private static final GroupReport ASKS = new GroupReport(LOG, true, null, 0);
+    private static final GroupReport VOTES = new GroupReport(LOG, false, null, 0,
+            HistoryId.NONE);
+    private static final GroupReport ASKS = new GroupReport(LOG, true, null, 0, HistoryId.NONE);
 
     private final PeerReports peer = new PeerReports(2, Stream::empty,
             new MemberRecord.Logs(Run.NONE, Map.of()));

@@ -22,7 +22,10 @@ import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.MemoryDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,8 +57,18 @@ public final class TestGroup implements CoreView {
         group = new Group(
                 GroupConfig.builder(1, GroupStart.JOIN, List.of(new Member(1, List.of()))).build(),
                 1, this, new AppliedState(new EntryId(1, 1), voters),
-                new PeerHealth(1, peers, heartbeats, _ -> true), entry -> entry, loops.clock(),
+                new PeerHealth(1, peers, heartbeats, _ -> true), newHistory(), entry -> entry,
+                loops.clock(),
                 (_, _, _) -> Level.TRACE, effects::add);
+    }
+
+    private static OwnHistory newHistory() {
+        try {
+            return new OwnHistory(1,
+                    new HistoryFile(new MemoryDisk(), Path.of("/wal"), new WalIdentity(1, 1)));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     @Override

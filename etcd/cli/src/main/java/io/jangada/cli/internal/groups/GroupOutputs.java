@@ -127,9 +127,9 @@ final class GroupOutputs {
     }
 
     static Output export(long group, long member, String name, GroupExport export) {
-        return new Output("group", "member", "file", "term", "index", "uncommitted").row(group,
-                hex(member), name, export.last().term(), export.last().index(),
-                export.uncommittedCount());
+        return new Output("group", "member", "file", "term", "index", "uncommitted", "history")
+                .row(group, hex(member), name, export.last().term(), export.last().index(),
+                        export.uncommittedCount(), hex(export.history()));
     }
 
     static Output comparison(long group, StateComparison found) {

@@ -25,6 +25,10 @@ import java.util.Optional;
  * <li>After {@code --force-new-cluster}: the previous origin, how often the flag has been used, and a random number.
  * </ul>
  *
+ * <p>Two clusters that began empty differ only in their <em>history ID</em>, which the Raft group draws with its first write. A running member
+ * {@linkplain #inHistory adds} it for its health report. The handshake and the identity file lack it: the group itself keeps two histories
+ * apart, and its members must connect to learn of each other.
+ *
  * <p>A member with an empty directory adopts the most common origin among the peers in {@code --initial-cluster}. After a tie, it refuses
  * to start. If no peer responds, it adopts the origin of the first peer that it connects to, or plain if that peer has none either.
  */
@@ -74,8 +78,14 @@ public final class Origin {
     private final Source source;
     private final Founders founders;
     private final Force force;
+    private final long history;
 
     private Origin(Source source, Founders founders, Force force) {
+        this(source, founders, force, 0);
+    }
+
+    private Origin(Source source, Founders founders, Force force, long history) {
+        this.history = history;
         this.source = source;
         this.founders = founders;
         this.force = force;
@@ -113,6 +123,16 @@ public final class Origin {
         return isComplete() || isImported()
                 ? this
                 : new Origin(source, founders.drawn(member, random), force);
+    }
+
+    /** This origin with the history ID {@code id}; 0 stands for none. A single member that has written is no longer undecided. */
+    public Origin inHistory(long id) {
+        return id == history ? this : new Origin(source, founders, force, id);
+    }
+
+    /** See {@link #inHistory}. */
+    public long history() {
+        return history;
     }
 
     /** Whether the cluster was restored, imported or forced. */
@@ -164,10 +184,12 @@ public final class Origin {
         if (isUndecided() || other.isUndecided()) {
             return Optional.of(isUndecided() ? other : this);
         }
-        if (!hasSameBeginning(other) || !force.equals(other.force)) {
+        if (!hasSameBeginning(other) || !force.equals(other.force)
+                || (history != 0 && other.history != 0 && history != other.history)) {
             return Optional.empty();
         }
-        return Optional.of(other.isComplete() && !isComplete() ? other.with(this) : with(other));
+        Origin both = other.isComplete() && !isComplete() ? other.with(this) : with(other);
+        return Optional.of(both.inHistory(history | other.history));
     }
 
     /** Whether two serving members with these encoded origins can belong to one cluster. False if a format is unknown. */
@@ -218,7 +240,7 @@ public final class Origin {
         return "members %x and %x %s".formatted(self, peer, what) + CURE;
     }
 
-    /** Encodes this origin, for a peer and for the disk. {@link #PLAIN} is empty. */
+    /** Encodes this origin, for a peer and for the disk, without its history ID. {@link #PLAIN} is empty. */
     public Bytes encode() {
         if (!isNewCluster()) {
             return isUndecided() ? Bytes.wrap(new byte[]{UNDECIDED_FORMAT}) : Bytes.EMPTY;
@@ -262,7 +284,8 @@ public final class Origin {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Origin origin && encode().equals(origin.encode());
+        return other instanceof Origin origin && encode().equals(origin.encode())
+                && history == origin.history;
     }
 
     @Override
@@ -273,6 +296,13 @@ public final class Origin {
     /** How the cluster began, in the same words on all its members. Hash and revision are those that {@code snapshot status} prints. */
     @Override
     public String toString() {
+        return history == 0
+                ? describeBeginning()
+                : "%s (history %x)".formatted(isNewCluster() ? describeBeginning() : "begun empty",
+                        history);
+    }
+
+    private String describeBeginning() {
         if (force.count > 0) {
             return "begun by --force-new-cluster (%x)".formatted(force.number);
         }

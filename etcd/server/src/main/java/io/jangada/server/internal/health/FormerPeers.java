@@ -51,8 +51,9 @@ public final class FormerPeers {
         }
     }
 
-    OriginFacts facts() {
-        return new OriginFacts(origin.get(), rivals);
+    /** The facts of a member whose log has the ID {@code history}. */
+    OriginFacts facts(long history, Map<String, Long> otherHistories) {
+        return new OriginFacts(origin.get().inHistory(history), rivals, otherHistories);
     }
 
     private void ask(HostPort address) {

@@ -84,7 +84,7 @@ final class Observation {
         return new Facts(member.memberId(), member.config().name(), Applier.VERSION,
                 electionTimeout,
                 InstantSource.system().instant(), quorum(status, stored, nowNanos),
-                formerPeers.facts(), peers(stored.store()), hasTooOldPeer(),
+                origins(stored.store()), peers(stored.store()), hasTooOldPeer(),
                 lag(status, stored.store()),
                 new DiskFacts(condition.lacksRoom(), stored.rooms(),
                         Duration.ofNanos(condition.forcingNanos()),
@@ -138,6 +138,12 @@ final class Observation {
         return condition.hasHeardRival() && status.confState().voters().size() == 1
                 ? Split.TWO_GROUPS
                 : Split.NONE;
+    }
+
+    private OriginFacts origins(StoreFacts store) {
+        Map<String, Long> others = new HashMap<>();
+        condition.otherHistories().forEach((peer, id) -> others.put(store.name(peer), id));
+        return formerPeers.facts(condition.history(), others);
     }
 
     private List<PeerFacts> peers(StoreFacts store) {

@@ -26,7 +26,8 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
             + QuorumFacts.IF_LOST;
     private static final String IF_LOST = "If a majority is permanently lost, keep all remaining data directories."
             + " Stop the surviving members, and run jangada snapshot save --data-dir DIR FILE on each. Restore the"
-            + " file with the newest log. However, if most members were started without their current data, do not"
+            + " file with the newest log. However, if the files have different origins, or most members were started"
+            + " without their current data, do not"
             + " use a log that those members wrote. See docs/server/disasters.md: \"After the"
             + " loss of a majority\".";
     static final Duration ELECTIONS_TIME = Duration.ofMinutes(15);

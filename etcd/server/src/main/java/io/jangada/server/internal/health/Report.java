@@ -105,7 +105,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
                 .toList(), List.of());
     }
 
-    /** The fields {@code id}, {@code origin}, {@code standbyOf}, {@code health} and {@code certificates}. */
+    /** The fields {@code id}, {@code origin}, {@code history}, {@code standbyOf}, {@code health} and {@code certificates}. */
     public JsonObject json() {
         JsonArray health = new JsonArray();
         for (Finding one : findings) {
@@ -130,6 +130,9 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
         if (!lineage.equals(Lineage.UNKNOWN)) {
             all.addProperty("origin",
                     HexFormat.of().formatHex(lineage.origin().encode().toByteArray()));
+            if (lineage.origin().history() != 0) {
+                all.addProperty("history", Long.toHexString(lineage.origin().history()));
+            }
             all.addProperty("standbyOf", Long.toHexString(lineage.source()));
         }
         all.add("health", health);
@@ -156,7 +159,12 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
             return Lineage.UNKNOWN;
         }
         Bytes origin = Bytes.wrap(HexFormat.of().parseHex(field(json, "origin").getAsString()));
-        return new Lineage(Origin.decode(origin).orElse(Origin.UNDECIDED),
+        long history = json.has("history")
+                ? Long.parseUnsignedLong(field(json, "history").getAsString(), 16)
+                : 0;
+        return new Lineage(
+                Origin.decode(origin).map(known -> known.inHistory(history))
+                        .orElse(Origin.UNDECIDED),
                 Long.parseUnsignedLong(field(json, "standbyOf").getAsString(), 16));
     }
 

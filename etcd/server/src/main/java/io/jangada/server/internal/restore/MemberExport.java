@@ -12,6 +12,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.Applier;
 import io.jangada.server.internal.apply.ApplyObserver;
 import io.jangada.server.internal.apply.UnknownVersionException;
+import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.EmptyState;
 import io.jangada.server.internal.datadir.Quarantine;
@@ -37,14 +38,15 @@ public final class MemberExport {
     private MemberExport() {}
 
     /**
-     * The end of a member's log. Of several survivors, the one with the highest term, and then the highest index, has every acknowledged
-     * write that any of them has (Raft thesis 3.6.1).
+     * The end of a member's log. Of several survivors with one origin, the one with the highest term, and then the highest index, has every
+     * acknowledged write that any of them has (Raft thesis 3.6.1).
      *
      * @param term of the last entry
      * @param index of the last entry
      * @param uncommittedCount the number of writes and changes of members that the member did not know to be committed
+     * @param origin with the log's history ID
      */
-    public record LogEnd(long term, long index, long uncommittedCount) {}
+    public record LogEnd(long term, long index, long uncommittedCount, Origin origin) {}
 
     /**
      * Writes a snapshot file with the member's state and its whole log.
@@ -109,7 +111,8 @@ public final class MemberExport {
                 }
                 SnapshotFile.write(view, file);
             }
-            return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount());
+            return new LogEnd(log.last().term(), log.last().index(), log.uncommittedCount(),
+                    identity.origin().inHistory(log.history()));
         } catch (UnknownVersionException unknown) {
             throw new StartException(
                     unknown.getMessage() + ": save the snapshot from a different member's"

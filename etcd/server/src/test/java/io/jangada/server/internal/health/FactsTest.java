@@ -126,6 +126,15 @@ class FactsTest {
                         + " each other, because a restore or --force-new-cluster has left them in different clusters");
     }
 
+    @Test
+    void peerOfAnotherHistoryIsASplitBrain() {
+        member.origin = new OriginFacts(Origin.PLAIN.inHistory(0xa), Map.of(), Map.of("m2", 0xbL));
+
+        assertThat(found()).containsExactly(
+                "problem origin: split brain: two origins under one cluster ID: the cluster of m1 was begun empty"
+                        + " (history a), but its peer m2 has the history b");
+    }
+
     /* Another test finds the words of that page in the code that logs them. */
     @Test
     void reasonsWithAdviceAreThoseOfTheTroubleshootingPage() throws IOException {

@@ -27,7 +27,7 @@ class HealthReportTest {
     private static Report troubled() {
         Observed member = new Observed();
         member.peers = List.of(new PeerFacts("m2", "refused by 10.0.0.2", 3));
-        member.origin = new OriginFacts(Origin.PLAIN.forced(5), Map.of());
+        member.origin = new OriginFacts(Origin.PLAIN.forced(5).inHistory(-7), Map.of(), Map.of());
         member.standby = new StandbyFacts(-7, Optional.of(Duration.ZERO), false);
         member.tls = List.of(new TlsFacts("clients",
                 List.of(Observed.own("CN=a", -1), Observed.authority("CN=a", 1)), ""));
@@ -72,7 +72,7 @@ class HealthReportTest {
                 MissingFounders.NONE);
         member.peers = Collections.nCopies(99, new PeerFacts(name, name, 1));
         member.origin = new OriginFacts(Origin.PLAIN.forced(5), IntStream.range(0, 99).boxed()
-                .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)));
+                .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)), Map.of());
         member.lag = new LagFacts(0, Duration.ZERO, true,
                 IntStream.range(0, 99).boxed()
                         .collect(Collectors.toMap(i -> name + i, _ -> 9_999L)));

@@ -22,7 +22,7 @@ final class Observed {
     String name = "m1";
     QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE,
                 MissingFounders.NONE);
-    OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of());
+    OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of(), Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
     boolean hasTooOldPeer;
     LagFacts lag = new LagFacts(5_000, Duration.ofMillis(4_999), false, Map.of("m2", 5_000L));

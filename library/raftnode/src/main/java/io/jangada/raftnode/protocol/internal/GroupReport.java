@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param asks whether the sender wants an answer about the group
  * @param loss null unless the sender has recorded a loss in the group
  * @param logId the ID of the sender's log: see {@link Binding}
+ * @param history the history to which that log belongs
  */
-public record GroupReport(EntryId durable, boolean asks, Report.@Nullable Loss loss, long logId) {
+public record GroupReport(EntryId durable, boolean asks, Report.@Nullable Loss loss, long logId,
+        HistoryId history) {
     /** Whether the sender has checked that it lost no data. */
     public boolean votes() {
         return !asks && loss == null;

@@ -499,7 +499,7 @@ public sealed interface PeerMessage {
      * A surviving member planning a disaster recovery asks where each peer's log ends.
      *
      * <p>The {@link Answer} is empty if the receiver does not run the group. Otherwise it has the ID of the last entry, whether the
-     * receiver was removed while the sender was a member, its commit index, and whether it has lost data.
+     * receiver was removed while the sender was a member, its commit index, whether it has lost data, and its {@link HistoryId}.
      */
     record LogEndWanted(long number, long group) implements PeerMessage {
         @Override

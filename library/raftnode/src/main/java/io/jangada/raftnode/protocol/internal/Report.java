@@ -20,12 +20,13 @@ import java.util.TreeSet;
  * @param durable by group, the term and the commit index on the sender's disk
  * @param losses the groups in which the sender has lost data
  * @param logIds by group, the ID of the sender's log, unless that is 0
+ * @param histories by group, the history of the sender's log, unless that is {@link HistoryId#NONE}
  * @param isProvisional whether the sender has lost the run that it follows, and has not voted beside a peer since
  * @param disowns whether the sender follows a run that it neither had nor has lost
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
-        Map<Long, Loss> losses, Map<Long, Long> logIds, boolean isProvisional,
-        boolean disowns) {
+        Map<Long, Loss> losses, Map<Long, Long> logIds, Map<Long, HistoryId> histories,
+        boolean isProvisional, boolean disowns) {
 
     /**
      * A loss of data in one group.
@@ -40,12 +41,13 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         durable = Map.copyOf(durable);
         losses = Map.copyOf(losses);
         logIds = Map.copyOf(logIds);
+        histories = Map.copyOf(histories);
     }
 
-    /** A report of a member that has no log IDs, and neither admits nor disowns a lost run. */
+    /** A report of a member that has no log IDs or history IDs, and neither admits nor disowns a lost run. */
     public Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
             Map<Long, Loss> losses) {
-        this(run, follows, known, asks, durable, losses, Map.of(), false, false);
+        this(run, follows, known, asks, durable, losses, Map.of(), Map.of(), false, false);
     }
 
     /** Whether the sender leaves all groups to its pages. */
@@ -59,6 +61,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         Map<Long, EntryId> logs = new HashMap<>();
         Map<Long, Loss> lost = new HashMap<>();
         Map<Long, Long> ids = new HashMap<>();
+        Map<Long, HistoryId> byGroup = new HashMap<>();
         groups.forEach((group, report) -> {
             logs.put(group, report.durable());
             if (report.asks()) {
@@ -70,9 +73,12 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
             if (report.logId() != 0) {
                 ids.put(group, report.logId());
             }
+            if (!report.history().equals(HistoryId.NONE)) {
+                byGroup.put(group, report.history());
+            }
         });
-        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, isProvisional,
-                disowns);
+        return new Report(run, follows, known, GroupSet.of(asking), logs, lost, ids, byGroup,
+                isProvisional, disowns);
     }
 
     /** The groups that this report names, in a new sorted set. */
@@ -88,7 +94,7 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         Loss loss = losses.get(group);
         return new GroupReport(durable.getOrDefault(group, EntryId.ZERO),
                 loss == null ? !votes(group) : asks.mayContain(group), loss,
-                logIds.getOrDefault(group, 0L));
+                logIds.getOrDefault(group, 0L), histories.getOrDefault(group, HistoryId.NONE));
     }
 
     /**
@@ -110,10 +116,13 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         out.map(losses, loss -> out.int64(loss.token()).flag(loss.wasVoter()));
     }
 
-    /** Writes the last three fields, which end a message, unless they all have their defaults. */
+    /** Writes the last four fields, which end a message, as far as they differ from their defaults. */
     void writeTail(FieldWriter out) {
-        if (isProvisional || disowns || !logIds.isEmpty()) {
+        if (isProvisional || disowns || !logIds.isEmpty() || !histories.isEmpty()) {
             out.flag(isProvisional).flag(disowns).map(logIds, out::int64);
+        }
+        if (!histories.isEmpty()) {
+            out.map(histories, id -> id.write(out));
         }
     }
 
@@ -124,7 +133,9 @@ public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, E
         boolean provisional = in.flag();
         boolean disowning = in.flag();
         return new Report(run, follows, known, asks, durable, losses,
-                in.map(GroupSet.COUNT_MAX, in::int64), provisional, disowning);
+                in.map(GroupSet.COUNT_MAX, in::int64),
+                in.hasMore() ? in.map(GroupSet.COUNT_MAX, () -> HistoryId.read(in)) : Map.of(),
+                provisional, disowning);
     }
 
     static Report read(FieldReader in) {

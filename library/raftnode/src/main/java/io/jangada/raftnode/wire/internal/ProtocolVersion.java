@@ -8,8 +8,10 @@ package io.jangada.raftnode.wire.internal;
 public final class ProtocolVersion {
     /** The oldest version that a running member talks to: that of release 0.7.0. */
     public static final int OLDEST = 7;
+    /** The first version whose reports have history IDs. */
+    public static final int HISTORIES = 8;
     /** The version of this release. */
-    public static final int CURRENT = 7;
+    public static final int CURRENT = 8;
 
     private ProtocolVersion() {}
 }

@@ -47,14 +47,18 @@ class PeerMessageTest {
             new HostPort("peer.example", 1));
     private static final PeerMessage REMOVED = new PeerMessage.Removed(-7, 0);
     private static final Report BOUND = new Report(REPORT.run(), REPORT.follows(), REPORT.known(),
-            REPORT.asks(), REPORT.durable(), REPORT.losses(), Map.of(1L, 3L), true, true);
+            REPORT.asks(), REPORT.durable(), REPORT.losses(), Map.of(1L, 3L), Map.of(), true, true);
+    private static final Report WITH_HISTORIES = new Report(REPORT.run(), REPORT.follows(),
+            REPORT.known(), REPORT.asks(), REPORT.durable(), REPORT.losses(), BOUND.logIds(),
+            Map.of(1L, new HistoryId(-5, true), 4L, HistoryId.OPEN), true, true);
     /** The samples that end with their last known field, so that a later version can add more. */
-    private static final List<PeerMessage> EXTENSIBLE = Stream
-            .of("introduction.bound", "changeWanted.MOVE", "changeWanted.UPDATE",
-                    "reportPage.bound", "reportAnswer.usedGroups", "refused.NO_LEADER",
-                    "removedAtIndex", "leaderOffer", "leaderAnswer", "historyWanted",
-                    "declaredNew", "superseded", "lineageKnown")
-            .map(name -> Objects.requireNonNull(samples().get(name))).toList();
+    private static final List<PeerMessage> EXTENSIBLE = Stream.concat(
+            Stream.of(introduction(WITH_HISTORIES), page(WITH_HISTORIES)),
+            Stream.of("changeWanted.MOVE", "changeWanted.UPDATE", "reportAnswer.usedGroups",
+                    "refused.NO_LEADER", "removedAtIndex", "leaderOffer", "leaderAnswer",
+                    "historyWanted", "declaredNew", "superseded", "lineageKnown")
+                    .map(name -> Objects.requireNonNull(samples().get(name))))
+            .toList();
 
     @Test
     void eachMessageHasTheBytesOfTheRelease() {
@@ -62,6 +66,21 @@ class PeerMessageTest {
                 .allSatisfy((name, message) -> assertEncoding(message, sample(RELEASED, name)));
         assertThat(tags(RELEASED))
                 .containsAll(PeerMessage.Tags.TABLE.kinds().stream().map(Kind::tag).toList());
+    }
+
+    /** Release 0.7.0 ignores the bytes after its last field. */
+    @Test
+    void historyIdsFollowTheFieldsOfTheRelease() {
+        Map.of("introduction.bound", introduction(WITH_HISTORIES), "reportPage.bound",
+                page(WITH_HISTORIES)).forEach((name, message) -> {
+                    Bytes released = sample(RELEASED, name);
+                    assertThat(message.encode().slice(0, released.size())).isEqualTo(released);
+                    assertThat(PeerMessage.decode(message.encode())).contains(message);
+                });
+    }
+
+    private static PeerMessage page(Report report) {
+        return new ReportPage(9, 2, true, report, Set.of(-1L));
     }
 
     private static Map<String, PeerMessage> samples() {
@@ -72,8 +91,8 @@ class PeerMessageTest {
         samples.put("introduction.bound", introduction(BOUND));
         samples.put("reportAnswer", answer(GroupSet.ANY));
         samples.put("reportAnswer.usedGroups", answer(GroupSet.of(Set.of(5L))));
-        samples.put("reportPage", new ReportPage(9, 2, true, REPORT, Set.of(-1L)));
-        samples.put("reportPage.bound", new ReportPage(9, 2, true, BOUND, Set.of(-1L)));
+        samples.put("reportPage", page(REPORT));
+        samples.put("reportPage.bound", page(BOUND));
         samples.put("pageAnswer", new PageAnswer(new Run(1, 2), 9, true, answer(GroupSet.ANY)));
         samples.put("pagesWanted", new PeerMessage.PagesWanted());
         for (RefusalReason reason : RefusalReason.values()) {
@@ -208,7 +227,8 @@ class PeerMessageTest {
     @Test
     void theLargestPageAndTheLargestAnswerFit() {
         assertFits(new ReportPage(9, 2, true, REPORT.with(byGroup(ReportPage.GROUPS_MAX,
-                new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true), 1))), Set.of(-1L)));
+                new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true), 1,
+                        HistoryId.OPEN))), Set.of(-1L)));
         Set<Long> all = Set.copyOf(numbers(GroupSet.COUNT_MAX));
         int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
         assertFits(new PageAnswer(new Run(1, 2), 9, true,

@@ -1,0 +1,212 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.raftnode.repair;
+
+import io.jangada.raft.model.Message;
+import io.jangada.raftnode.LeftBehindException;
+import io.jangada.raftnode.Member;
+import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.GroupReport;
+import io.jangada.raftnode.protocol.internal.HistoryId;
+import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.state.Inbox;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the {@link HistoryId} of this member's log with the IDs that its peers report (docs/spec/Directories.tla). Members of two
+ * histories ignore each other's Raft messages, and neither repairs the other. Both keep their data and report the problem, because only the
+ * operator knows which history is true.
+ *
+ * <p>The ID 0 beside another ID proves less. That log may belong to an older history, but it may also have lost its ID in a rollback. So if
+ * a member and its leader differ in this way, the member's other voters decide:
+ * <ul>
+ * <li>If they are a quorum without it, and have the leader's ID, the member needs a repair, and sets its data aside.
+ * <li>If fewer have it, a repair would halt the group. The member follows the leader, and relies on the terms, as release 0.7.0 does.
+ * <li>If none has it, the leader belongs to a second group, and the member ignores it.
+ * </ul>
+ *
+ * <p>Belongs to the node loop; any thread may call the methods that only read.
+ */
+public final class OtherHistories {
+    private static final Logger LOGGER = System.getLogger(OtherHistories.class.getName());
+
+    private final Group group;
+    private final Inbox inbox;
+    private final Fence fence;
+    private final VotingRight right;
+    private final PromiseLedger ledger;
+    private final Witnesses witnesses;
+    private final Peers peers;
+    private boolean hasLogged;
+    /** The last leader whose message this member has dropped. Written by the node loop, read by any thread. */
+    private volatile long ignoredLeader;
+
+    public OtherHistories(Group group, Inbox inbox, Fence fence, VotingRight right,
+            PromiseLedger ledger, Witnesses witnesses, Peers peers) {
+        this.group = group;
+        this.inbox = inbox;
+        this.fence = fence;
+        this.right = right;
+        this.ledger = ledger;
+        this.witnesses = witnesses;
+        this.peers = peers;
+    }
+
+    /** Whether {@code peer} surely has another history of this generation. */
+    public boolean includes(long peer) {
+        return includes(report(peer));
+    }
+
+    boolean includes(GroupReport report) {
+        return own().contradicts(report.history()) && fence.isOwn(report.durable());
+    }
+
+    /** Whether this member may take {@code sent} from a {@code leader} or a candidate. */
+    public boolean mayFollow(long leader, Message sent) {
+        HistoryId own = own();
+        if (!own.isCommitted()) {
+            // A leader with another ID must replace this member's entry. Equal terms would let it stay.
+            return own.number() == report(leader).history().number() || !peers.knowsHistories(leader)
+                    || group.history().cameFrom(leader) || !group.history().isConfirmedBy(sent);
+        }
+        if (!ledger.hasReport(leader, group.id())) {
+            return false;
+        }
+        HistoryId theirs = report(leader).history();
+        if (!peers.knowsHistories(leader)) {
+            return true;
+        }
+        if (theirs.number() == own.number()) {
+            // A new leader has each committed entry, but may not know yet that it is committed.
+            return !theirs.equals(HistoryId.OPEN) || group.members().contains(leader);
+        }
+        if (!theirs.isCommitted()) {
+            return group.history().cameFrom(leader);
+        }
+        return isOnlyOneZero(leader) && !isApart(leader)
+                && switch (right.state()) {
+                    case ASKING -> false; // The other voters may not have reported yet.
+                    case LOST_DATA -> true;
+                    case REPAIRED, VOTING -> !canBeRepairedBy(leader);
+                };
+    }
+
+    /** Whether {@code peer} has another history, or belongs to a second group as far as this member can tell. */
+    boolean isApart(long peer) {
+        return includes(peer) || (isOnlyOneZero(peer) && fence.isOwn(report(peer).durable())
+                && group.status().membership().isKnown()
+                && voterCount(voter -> hasIdOf(peer, voter)) == 0);
+    }
+
+    private boolean isOnlyOneZero(long peer) {
+        HistoryId theirs = report(peer).history();
+        return own().isCommitted() && theirs.isCommitted() && own().isKnown() != theirs.isKnown()
+                && hasReportedId(peer);
+    }
+
+    private boolean canBeRepairedBy(long leader) {
+        return isQuorumOfOthers(
+                peer -> hasIdOf(leader, peer) && report(peer).votes() && peers.isConnected(peer));
+    }
+
+    /** Handles a message of {@code leader} that this member has dropped because of their histories. */
+    public void leaderHeard(Member leader) {
+        long id = leader.id();
+        ignoredLeader = id;
+        maybeLog();
+        if (includes(id)) {
+            if (right.state() == VotingRight.State.LOST_DATA && voterCount(this::includes) > 0
+                    && !isQuorumOfOthers(peer -> !includes(peer))) {
+                inbox.fail(new LeftBehindException(group.memberId(), group.id(), leader));
+            }
+        } else if (isOnlyOneZero(id) && right.votes() && right.hasAnswerOf(id)
+                && canBeRepairedBy(id)) {
+            right.superseded();
+            right.lost(("this member's log has the history ID %s, but the leader %x and a quorum of the voters have %s."
+                    + " A log loses its ID if release 0.7.0 replaces it")
+                    .formatted(own(), id, report(id).history()));
+        }
+    }
+
+    /** Handles a report of {@code peer} about the group. */
+    void reportedBy(long peer) {
+        if (includes(peer)) {
+            maybeLog();
+        }
+    }
+
+    private void maybeLog() {
+        if (!hasLogged) {
+            explain().ifPresent(why -> {
+                hasLogged = true;
+                LOGGER.log(group.level(Level.ERROR, "the group has two histories"),
+                        why + " group=" + group.id());
+            });
+        }
+    }
+
+    /** The connected peers that this member ignores because of their histories, with their IDs. */
+    public SortedMap<Long, HistoryId> byPeer() {
+        SortedMap<Long, HistoryId> others = new TreeMap<>();
+        for (long peer : ledger.reporters(group.id())) {
+            if (peers.isConnected(peer) && (includes(peer) || isIgnoredLeader(peer))) {
+                others.put(peer, report(peer).history());
+            }
+        }
+        return others;
+    }
+
+    private boolean isIgnoredLeader(long peer) {
+        HistoryId theirs = report(peer).history();
+        return peer == ignoredLeader && (isApart(peer) || (!own().isCommitted() && own().number() != 0
+                && theirs.isKnown() && theirs.number() != own().number()));
+    }
+
+    /** Describes the problem for an operator; empty if there is none. */
+    public Optional<String> explain() {
+        String others = byPeer().entrySet().stream()
+                .map(peer -> "member %x has history %s".formatted(peer.getKey(), peer.getValue()))
+                .collect(Collectors.joining(", "));
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(("the group has two histories (split brain): member %x has history %s, but %s. One side"
+                        + " was probably started on empty or wrong data directories. The sides ignore each other, and"
+                        + " keep their data. Check which side has your data, and restart the members of the other side"
+                        + " on their correct directories. If those are lost, export the group on these members, destroy"
+                        + " it, and start it with GroupStart.JOIN and an empty state")
+                        .formatted(group.memberId(), own(), others));
+    }
+
+    /* A peer that has begun again on another directory is not the voter that this member knows. */
+    private boolean hasIdOf(long leader, long peer) {
+        return hasReportedId(peer) && report(peer).history().equals(report(leader).history())
+                && !ledger.isRefused(peer) && !witnesses.knowsMissingRun(peer);
+    }
+
+    private boolean hasReportedId(long peer) {
+        return ledger.hasReport(peer, group.id()) && peers.knowsHistories(peer);
+    }
+
+    private boolean isQuorumOfOthers(LongPredicate test) {
+        return 2 * voterCount(test) > group.status().electorate().voters().size();
+    }
+
+    /* Without this member. */
+    private long voterCount(LongPredicate test) {
+        return group.status().electorate().voters().stream()
+                .filter(peer -> peer != group.memberId() && test.test(peer)).count();
+    }
+
+    private HistoryId own() {
+        return group.history().id();
+    }
+
+    private GroupReport report(long peer) {
+        return ledger.lastReport(peer, group.id());
+    }
+}
