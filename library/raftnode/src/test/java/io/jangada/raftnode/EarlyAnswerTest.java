@@ -45,8 +45,9 @@ class EarlyAnswerTest {
         restartWithLateReports(1, volume);
 
         assertThat(hosts.node(2, 1).running().group().status().failure()).isEmpty();
-        assertThat(hosts.node(1, 1).running().group().status().failure())
-                .containsInstanceOf(LeftBehindException.class);
+        assertThat(hosts.node(leader, 1).details().problems()).extracting(GroupProblem::kind)
+                .containsExactly(GroupProblem.OTHER_HISTORY);
+        assertThat(hosts.exportedLines(1, 1)).containsExactly("first history");
         hosts.wipe(1);
         hosts.start(1, ThreeVoters.CONFIG);
         hosts.awaitVote(1, 1);
@@ -98,8 +99,7 @@ class EarlyAnswerTest {
 
         restartWithLateReports(3, cluster.disk(3));
 
-        assertThat(hosts.node(1, 1).running().reported().votingRight().hasUnprovenEntries())
-                .isTrue();
+        assertThat(hosts.node(1, 1).running().reported().votingRight().hasLoss()).isTrue();
     }
 
     private void restartWithLateReports(long id, MemoryDisk disk) throws IOException {

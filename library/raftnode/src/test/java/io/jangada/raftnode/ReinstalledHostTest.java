@@ -8,6 +8,9 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.protocol.internal.Binding;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
@@ -71,9 +74,8 @@ class ReinstalledHostTest {
         hosts.awaitLines(1, 1, "true", "with its acknowledgement");
     }
 
-    /** Its log's first voters have all reported, but the group may have got others since. */
     @Test
-    void movedGroupIsStrayIfItIsNotRunning() throws IOException {
+    void groupThatWasNotRunningGetsARepair() throws IOException {
         moveToNewDisk();
         hosts.crash(1);
         hosts.open(1);
@@ -83,7 +85,7 @@ class ReinstalledHostTest {
         hosts.startStored(1);
         hosts.pause();
 
-        assertThat(isLeftBehind()).isTrue();
+        assertRepaired();
     }
 
     private void moveToNewDisk() throws IOException {
@@ -106,13 +108,11 @@ class ReinstalledHostTest {
 
         proveLoss();
 
-        assertThat(isLeftBehind()).isFalse();
-        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
-                .isPositive();
+        assertRepaired();
     }
 
     @Test
-    void repairIsNoMove() throws IOException {
+    void groupThatWasRepairedBeforeGetsAnotherRepair() throws IOException {
         hosts.wipe(1);
         open(2, 3);
         hosts.begin(1, 1, 2, 3);
@@ -128,28 +128,33 @@ class ReinstalledHostTest {
 
         proveLoss();
 
-        assertThat(isLeftBehind()).isTrue();
+        assertRepaired();
     }
 
-    /** The disk may be a former one, and member 3 may know its successor. */
     @Test
-    void movedGroupIsStrayIfAVoterIsSilentSinceTheHostStarted() throws IOException {
+    void repairWaitsForAVoterThatIsDown() throws IOException {
         moveToNewDisk();
         hosts.crash(3);
         snapshotAndRestart();
 
         proveLoss();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        open(3);
+        hosts.startStored(3);
 
-        assertThat(isLeftBehind()).isTrue();
+        assertRepaired();
     }
 
+    /** Release 0.7.0 has written such records. */
     @Test
     void recordOfAMoveKeepsNoGroupOnAFullDisk() throws IOException {
         open(2, 3, 4);
         hosts.begin(1, 2, 3, 4);
         hosts.start(1, Hosts.config(1, GroupStart.JOIN, 1));
         hosts.done(hosts.lead(2, 1).membership().move(4, Hosts.member(1), Cluster.LONG));
-        hosts.pause();
+        Bindings bindings = hosts.node(1, 1).running().reported().repair().bindings();
+        bindings.claim(new Binding(new EntryId(2, 5), 0, 0, false));
+        bindings.save();
         cluster.disk(1).faults((call, path) -> Optional
                 .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
                 .filter(_ -> call == DiskCall.WRITE
@@ -160,9 +165,8 @@ class ReinstalledHostTest {
         assertThat(hosts.host(1).groups()).extracting(HostedGroup::group).containsExactly(2L);
     }
 
-    /** A stray leader could as well have added a member of the true group as a learner. */
     @Test
-    void movedGroupIsStrayIfTheStrangerIsItsLearner() throws IOException {
+    void groupWhoseLearnerProvesTheLossGetsARepair() throws IOException {
         hosts.crash(1);
         open(2, 3, 4);
         hosts.begin(1, 2, 3, 4);
@@ -180,12 +184,12 @@ class ReinstalledHostTest {
         cluster.loses = _ -> false;
         hosts.pause();
 
-        assertThat(isLeftBehind()).isTrue();
+        assertRepaired();
     }
 
-    /** Member 4 has the true log. It would prove nothing later, because the loss is on record by then. */
+    /** Member 4 may have the true log. */
     @Test
-    void groupWithAVoterThatTheHostHasNeverMetIsStray() throws IOException {
+    void memberKeepsItsDataWhileAVoterThatItHasNeverMetIsAway() throws IOException {
         hosts.crash(1);
         cluster.disks.remove(1L);
         open(1, 2, 3);
@@ -199,13 +203,14 @@ class ReinstalledHostTest {
 
         proveLoss();
 
-        assertThat(isLeftBehind()).isTrue();
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.journal(1, 1).lines()).containsExactly("wrong");
     }
 
     /** The group begins again, and moves to host 1. Member 3 has the true log, but has not started it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void movedGroupIsStrayIfTheStrangerRemembersTheLostDiskInIt(boolean hasManyGroups)
+    void trueMemberThatRemembersTheLostDiskKeepsItsHistory(boolean hasManyGroups)
             throws IOException {
         open(2, 3);
         growFromSecondHost(1, 3);
@@ -222,13 +227,14 @@ class ReinstalledHostTest {
 
         open(3);
         hosts.pause();
+        hosts.startStored(3);
 
-        assertThat(isLeftBehind()).isTrue();
+        assertApartFrom(3);
     }
 
     /** The stranger has joined the true group while host 1 was down, so it remembers no promise there. It has not started the group yet. */
     @Test
-    void movedGroupIsStrayIfTheStrangerOnlyStoresIt() throws IOException {
+    void trueMemberThatHasNeverMetTheHostInTheGroupKeepsItsHistory() throws IOException {
         open(2, 3);
         growFromSecondHost(1, 3);
         hosts.crash(1);
@@ -246,25 +252,25 @@ class ReinstalledHostTest {
         open(OUTSIDER);
         hosts.start(OUTSIDER, Hosts.config(2, GroupStart.NEW, 1, OUTSIDER));
         hosts.pause();
+        hosts.startStored(OUTSIDER);
 
-        assertThat(isLeftBehind()).isTrue();
+        assertApartFrom(OUTSIDER);
     }
 
-    /** Host 1 has met all voters, and a leader has added it. But a program may do that at each start. */
     @Test
-    void groupThatHasOnlyGrownToTheHostIsStray() throws IOException {
+    void groupThatHasGrownToTheHostGetsARepair() throws IOException {
         hosts.wipe(1);
         open(2, 3);
         growFromSecondHost(1, 3);
 
         proveLoss();
 
-        assertThat(isLeftBehind()).isTrue();
+        assertRepaired();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void jointChangeThatAddsSeveralVotersIsNoMove(boolean demotesFounder) throws IOException {
+    void groupThatHasGrownByAJointChangeKeepsRunning(boolean demotesFounder) throws IOException {
         hosts.wipe(1);
         open(2, 3);
         growFromSecondHost();
@@ -283,7 +289,12 @@ class ReinstalledHostTest {
 
         proveLoss();
 
-        assertThat(isLeftBehind()).isTrue();
+        if (demotesFounder) { // Two voters cannot repair each other.
+            assertThat(hosts.node(1, 1).status().stopped()).isFalse();
+            assertThat(hosts.journal(1, 1).lines()).containsExactly("first");
+        } else {
+            assertRepaired();
+        }
     }
 
     private void growFromSecondHost(long... joiners) throws IOException {
@@ -295,22 +306,31 @@ class ReinstalledHostTest {
         }
     }
 
-    /** Host 1 has met all voters. If they repaired it, it would later testify against their true volumes. */
+    /** Host 1 has met all voters. They repair it, and it later meets a true volume. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void groupThatAllFoundersHaveBegunAgainIsStray(boolean restarts) throws IOException {
+    void groupThatAllFoundersHaveBegunAgainNeverOverwritesATrueVolume(boolean restarts) throws IOException {
         open(2, 3);
         hosts.begin(1, 1, 2, 3);
         hosts.write(1, 1, "true");
+        hosts.pause();
+        MemoryDisk volume = cluster.disk(3);
         beginAgain(1, 2, 3);
         if (restarts) {
             snapshotAndRestart();
         }
         cluster.loses = parcel -> parcel.from() == OUTSIDER && parcel.to() != 1;
-
         proveLoss();
+        assertRepaired();
 
-        assertThat(isLeftBehind()).isTrue();
+        hosts.crash(3);
+        cluster.disks.put(3L, volume);
+        open(3);
+        hosts.startStored(3);
+        cluster.loops.runFor(Cluster.LONG);
+
+        assertThat(hosts.exportedLines(3, 1)).containsExactly("true");
+        assertThat(problems(1)).contains(GroupProblem.OTHER_HISTORY);
     }
 
     /** Otherwise the learner would keep the lost run, and its answers would not count against an older copy of the new disk. */
@@ -346,8 +366,22 @@ class ReinstalledHostTest {
         hosts.pause();
     }
 
-    private boolean isLeftBehind() {
-        return hosts.node(1, 1).running().reported().votingRight().isLeftBehind();
+    private void assertRepaired() {
+        hosts.awaitVote(1, 1);
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
+                .isPositive();
+        hosts.write(1, 1, "after the repair");
+    }
+
+    private void assertApartFrom(long trueMember) throws IOException {
+        cluster.loops.runFor(Cluster.LONG);
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.exportedLines(trueMember, 1)).containsExactly("first");
+        assertThat(problems(trueMember)).contains(GroupProblem.OTHER_HISTORY);
+    }
+
+    private List<String> problems(long id) {
+        return hosts.node(id, 1).details().problems().stream().map(GroupProblem::kind).toList();
     }
 
     private void open(long... ids) throws IOException {

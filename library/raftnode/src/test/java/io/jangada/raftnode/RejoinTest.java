@@ -340,7 +340,10 @@ class RejoinTest {
         Cluster cluster = grown(2, true);
         cluster.crash(1);
         List<Long> removed = removals(cluster);
+        cluster.loses = _ -> true;
         startOn(cluster, 1, new MemoryDisk());
+        cluster.await(() -> cluster.node(1).status().isLeader(), "its own history");
+        cluster.loses = _ -> false;
         cluster.loops.runFor(WHILE);
         assertThat(cluster.leader()).isZero();
         assertThat(removed).isEmpty();
@@ -460,7 +463,7 @@ class RejoinTest {
      * The other members were started with empty directories, and have begun a new group without it.
      */
     @Test
-    void aMemberThatAloneWasRestoredStops() throws IOException {
+    void aMemberThatAloneWasRestoredWithoutAHistoryIdSetsItsDataAside() throws IOException {
         Cluster cluster = new Cluster(3, builder -> builder);
         cluster.waivesFounders = true;
         restore(cluster.disk(1));
@@ -470,7 +473,9 @@ class RejoinTest {
 
         cluster.start(1, GroupStart.NEW);
         assertThat(cluster.journal(1).lines()).containsExactly("old");
-        cluster.await(() -> cluster.node(1).status().stopped(), "it finds that its log is another");
+        cluster.await(() -> cluster.journal(1).lines().equals(cluster.journal(2).lines()),
+                "its repair");
+        assertThat(cluster.disk(1).listDirectories(Path.of("/member/snap/set-aside"))).hasSize(1);
         propose(cluster, "newer", 1);
     }
 

@@ -184,9 +184,9 @@ class WrongDirectoryTest {
         hosts.awaitLines(1, 1, "first", "second");
     }
 
-    /** Member 4 has never met member 1, so it accepts the stray directory, and begins the repair as soon as it hears of the loss. */
+    /** Member 4 has never met member 1, so it accepts the stray directory, and hears of its loss. */
     @Test
-    void strayLogIsMarkedBeforeANewLeaderCanRepairIt() throws IOException {
+    void newLeaderRepairsNoMemberOfAnotherHistory() throws IOException {
         hosts.crash(1);
         voters.addLearner(4);
         hosts.done(hosts.node(2, 1).membership().move(3, Hosts.member(4), Cluster.LONG));
@@ -200,8 +200,11 @@ class WrongDirectoryTest {
         cluster.loses = _ -> false;
         cluster.loops.runFor(Cluster.LONG);
 
-        assertThat(hosts.node(1, 1).running().group().status().failure())
-                .containsInstanceOf(LeftBehindException.class);
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.exportedLines(1, 1)).containsExactly("wrong");
+        assertThat(hosts.node(4, 1).status().confState().voters()).contains(1L);
+        assertThat(hosts.node(2, 1).details().problems()).extracting(GroupProblem::kind)
+                .contains(GroupProblem.OTHER_HISTORY);
     }
 
     @Test
@@ -216,7 +219,7 @@ class WrongDirectoryTest {
         hosts.pause();
         cluster.loses = parcel -> parcel.from() == 1 && parcel.to() != 4;
         cluster.await(
-                () -> hosts.node(1, 1).running().reported().votingRight().hasUnprovenEntries(),
+                () -> hosts.node(1, 1).running().reported().votingRight().hasLoss(),
                 "the proof");
 
         cluster.loses = _ -> false;
@@ -257,7 +260,7 @@ class WrongDirectoryTest {
     /** Member 3 hears a true member over a one-way link, and restarts before that member can prove its loss. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void strayLogIsMarkedAlthoughItHasHeardTheWitnessBefore(boolean writesFirst)
+    void strayMemberStopsVotingAlthoughItHasHeardTheWitnessBefore(boolean writesFirst)
             throws IOException {
         List.of(2L, 3L).forEach(hosts::crash);
         voters.restartOn(1, new MemoryDisk());
@@ -281,7 +284,9 @@ class WrongDirectoryTest {
         voters.start(2);
         hosts.pause();
 
-        assertThat(hosts.node(3, 1).running().reported().votingRight().isLeftBehind()).isTrue();
+        assertThat(hosts.node(3, 1).running().reported().votingRight().hasLoss()).isTrue();
+        assertThat(hosts.exportedLines(3, 1)).contains("wrong again").doesNotContain("first");
+        assertThat(hosts.exportedLines(2, 1)).containsExactly("first");
     }
 
     @Test
@@ -297,7 +302,9 @@ class WrongDirectoryTest {
         hosts.startStored(4);
         hosts.pause();
 
-        assertThat(hosts.node(3, 1).running().reported().votingRight().isLeftBehind()).isTrue();
+        assertThat(hosts.node(3, 1).status().votes()).isFalse();
+        assertThat(hosts.node(3, 1).details().problems()).extracting(GroupProblem::kind)
+                .contains(GroupProblem.OTHER_HISTORY);
     }
 
     @Test
@@ -427,7 +434,7 @@ class WrongDirectoryTest {
                 2L, 3L);
     }
 
-    /** The late founder 3 meets only the empty directories, so the true one counts as stray. */
+    /** The late founder 3 meets only the empty directories, so the true one counts as lost. */
     @Test
     void trueMemberThatWasLeftBehindGetsAPlanAfterItsRestart() throws IOException {
         Hosts late = new Hosts(3);

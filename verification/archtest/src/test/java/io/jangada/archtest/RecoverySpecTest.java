@@ -314,7 +314,7 @@ class RecoverySpecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BindingLiveness", "Witness", "StrayLogs", "FirstEntries", "FirstVotes",
+    @ValueSource(strings = {"BindingLiveness", "Witness", "FirstEntries", "FirstVotes",
         "Promotion"})
     void repairKeepsItsPromises(String name) throws Exception {
         assertThat(check(name, model(name + ".cfg"))).contains(HOLDS);
@@ -367,8 +367,6 @@ class RecoverySpecTest {
             Witness;      excuse;      NoFalseLoss is violated
             Witness;      doubt;       NoFalseLoss is violated
             Witness;      state;       NoFalseLoss is violated
-            StrayLogs;    stranger;    NoStrayLogIsContinued is violated
-            StrayLogs;    wait;        NoStrayLogIsContinued is violated
             FirstEntries; changed;     TheVotersAgree is violated
             FirstEntries; dispute;     TheVotersAgree is violated
             FirstEntries; own;         TheVotersAgree is violated
@@ -403,47 +401,11 @@ class RecoverySpecTest {
         assertThat(check("Witness", without(model, "sender"))).contains("NoFalseLoss is violated");
     }
 
-    /** Both look simpler: "provisional" as "has never voted", and a mark only for the groups that the stranger runs. */
-    @ParameterizedTest
-    @CsvSource({"Witness, since, NoFalseLoss", "StrayLogs, unmet, NoStrayLogIsContinued"})
-    void theObviousRulesAreWrong(String name, String guard, String broken) throws Exception {
-        assertThat(check(name, without(model(name + ".cfg"), guard)))
-                .contains("Invariant " + broken + " is violated");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = ';', textBlock = """
-            narrow;  Late = {a}, Reinstalled = TRUE;                  NoTrueLogIsMarked
-            named;   Members = {a,b}, Successors = {d}, Outsiders = {}; NoStrayLogIsContinued
-            heard;   Former = TRUE;                                   NoStrayLogIsContinued
-            founder; Late = {a,b,c}, Joiners = {}, Successors = {d};  NoStrayLogIsContinued
-            """)
-    void strangerMarksNeitherTooManyLogsNorTooFew(String guard, String constants, String broken)
-            throws Exception {
-        String model = with(model("StrayLogs.cfg"), constants);
-
-        assertThat(check("StrayLogs", model)).contains(HOLDS);
-        assertThat(check("StrayLogs", without(model, guard)))
-                .contains("Invariant " + broken + " is violated");
-    }
-
-    /** recovery.md lists this limit. */
+    /** It looks simpler to define "provisional" as "has never voted". */
     @Test
-    void outsiderRevealsNoStrayLogOfAJoinerThatHasMetAllVoters() throws Exception {
-        assertThat(check("StrayLogs",
-                with(model("StrayLogs.cfg"), "Members = {a,b}, Successors = {d}")))
-                .contains("NoStrayLogIsContinued is violated");
-    }
-
-    @Test
-    void onlyAReturnRevealsTheStrayLogOfACopy() throws Exception {
-        String model = with(model("StrayLogs.cfg"), "Copies = TRUE");
-        String afterReturn = model.replace("NoStrayLogIsContinued ", "");
-
-        assertThat(check("StrayLogs", model)).contains("NoStrayLogIsContinued is violated");
-        assertThat(check("StrayLogs", afterReturn)).contains(HOLDS);
-        assertThat(check("StrayLogs", without(afterReturn, "disown")))
-                .contains("AReturnRevealsAStrayLog is violated");
+    void theObviousRuleForProvisionalRunsIsWrong() throws Exception {
+        assertThat(check("Witness", without(model("Witness.cfg"), "since")))
+                .contains("Invariant NoFalseLoss is violated");
     }
 
     private static String model(String file) throws IOException {

@@ -67,11 +67,8 @@ public final class MessageFilter {
         if (now.terms().ownPart(header) == null) {
             return new Drop(Reason.OTHER_GENERATION);
         }
-        if (now.has(Fact.SENDER_HISTORY_UNPROVEN)) {
-            return new Drop(Reason.UNPROVEN_HISTORY);
-        }
-        return now.has(Fact.MAY_BE_DISOWNED) || mayBeStrayTo(now)
-                ? new Drop(Reason.MAY_BE_STRAY)
+        return now.has(Fact.SENDER_HISTORY_UNPROVEN) || mayRevealOtherHistory(now)
+                ? new Drop(Reason.UNPROVEN_HISTORY)
                 : new Pass(header);
     }
 
@@ -99,11 +96,9 @@ public final class MessageFilter {
         if (now.has(Fact.ON_ITS_OWN) && isForwarded && now.members().lacks(message.from())) {
             return Reason.NOT_A_MEMBER;
         }
-        if (leadsOrCampaigns && now.has(Fact.SENDER_HISTORY_UNPROVEN)) {
+        if ((leadsOrCampaigns && now.has(Fact.SENDER_HISTORY_UNPROVEN))
+                || (isFromLeader(message) && mayRevealOtherHistory(now))) {
             return Reason.UNPROVEN_HISTORY;
-        }
-        if (now.has(Fact.MAY_BE_DISOWNED) || (isFromLeader(message) && mayBeStrayTo(now))) {
-            return Reason.MAY_BE_STRAY;
         }
         // A member without data must learn its leader's generation. It has nothing that a new term could change.
         if (now.has(Fact.KEEPS_DATA)
@@ -117,7 +112,7 @@ public final class MessageFilter {
     }
 
     /* The state may be the only copy of another history, so the sender's entries must neither extend nor replace it. */
-    private static boolean mayBeStrayTo(Situation now) {
+    private static boolean mayRevealOtherHistory(Situation now) {
         return now.has(Fact.SENDER_MAY_PROVE_LOSS) && Generations.isPastStart(now.last());
     }
 

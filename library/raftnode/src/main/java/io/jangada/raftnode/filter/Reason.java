@@ -17,10 +17,8 @@ public enum Reason {
     REFUSED_RUN,
     /** A sole founder on an empty directory may lead in its old term again. Its former followers still forward their requests to it. */
     NOT_A_MEMBER,
-    /** The sender leads or campaigns, and its report does not show this member's history. */
+    /** The sender leads or campaigns, and its report does not show this member's history. Or it may be about to prove a loss. */
     UNPROVEN_HISTORY,
-    /** This member's log may stem from another history, and a peer's next report or answer tells. */
-    MAY_BE_STRAY,
     /** This member has lost data, and takes nothing before its demotion is committed and its old data is set aside. */
     AWAITS_REPAIR,
     /** The sender has founded the group with other members. The majorities of two lists need not overlap. */

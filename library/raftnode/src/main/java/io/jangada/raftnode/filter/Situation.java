@@ -30,8 +30,6 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         KEEPS_DATA,
         /** This member has given up its log for a repair, and its state machine still has the old state. */
         AWAITS_SNAPSHOT,
-        /** A repair would continue this member's entries, and a connected member is refused. That one may be about to disown them. */
-        MAY_BE_DISOWNED,
         /** A leader's snapshot has confirmed this member's list of founders. */
         LIST_CONFIRMED,
         /** Too many entries wait for this host's disk. */

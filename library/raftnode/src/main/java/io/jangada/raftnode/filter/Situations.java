@@ -35,7 +35,6 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
         maybeAdd(facts, Fact.HAS_OLD_LOG, step.hasOldLog());
         maybeAdd(facts, Fact.KEEPS_DATA, step.hasOldLog() && right.hasData(core.last()));
         maybeAdd(facts, Fact.AWAITS_SNAPSHOT, step == RepairStep.AWAITS_SNAPSHOT);
-        maybeAdd(facts, Fact.MAY_BE_DISOWNED, losses.mayBeDisowned(own));
         maybeAdd(facts, Fact.LIST_CONFIRMED, list.isConfirmed());
         maybeAdd(facts, Fact.BACKLOGGED, writer.waitingBytes() > WAITING_BYTES_MAX);
         maybeAdd(facts, Fact.REFUSES_COMMANDS, own.group().leads() && status.refusal().isPresent());

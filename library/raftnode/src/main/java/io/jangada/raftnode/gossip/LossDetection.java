@@ -120,9 +120,8 @@ public final class LossDetection {
         var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown),
-                new OtherHistories(group, inbox, fence, right, ledger, witnesses, peers),
-                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork,
-                        () -> mayBeDisowned(right, group)));
+                new OtherHistories(group, inbox, fence, right, bindings, ledger, witnesses, peers),
+                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));
     }
 
     /** Counts a start of a group. Any thread. */
@@ -258,15 +257,5 @@ public final class LossDetection {
     /** See {@link LossCheck#mayProveLoss}. Any thread. */
     public boolean mayProveLoss(long peer) {
         return check.mayProveLoss(peer);
-    }
-
-    /** Whether the next report of a refused peer may show that the log of {@code group} is stray. Any thread. */
-    public boolean mayBeDisowned(ReportedGroup group) {
-        return mayBeDisowned(group.votingRight(), group.group());
-    }
-
-    private boolean mayBeDisowned(VotingRight right, Group group) {
-        return right.hasUnprovenEntries() && group.members().stream()
-                .anyMatch(peer -> ledger.isRefused(peer) && peers.isConnected(peer));
     }
 }

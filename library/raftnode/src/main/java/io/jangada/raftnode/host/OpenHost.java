@@ -49,7 +49,6 @@ import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.repair.ReportedGroup;
-import io.jangada.raftnode.repair.StrayLogs;
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.snapshots.SaveWatch;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
@@ -134,7 +133,6 @@ public final class OpenHost {
     final MemberFile memberFile;
     final BindingsFile bindings;
     final HistoryFile histories;
-    final StrayLogs strays;
     final PromiseLedger ledger;
     final MixedVolumes volumes;
     final LossScope lossScope;
@@ -208,8 +206,8 @@ public final class OpenHost {
         volumes = new MixedVolumes(from.volumes(), nonce, memberFile, writer::stored);
         lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
                 volumes, walLoop, writer::stored, storedMembers::votesAlone);
-        strays = new StrayLogs(memberFile, lossScope, bindings, voting, writer::stored, fileWork);
-        ledger = new PromiseLedger(peers, memberFile, strays, voting, from.disk(), fileWork, clock);
+        ledger = new PromiseLedger(peers, memberFile, writer::stored, voting, from.disk(), fileWork,
+                clock);
         lossDetection = new LossDetection(peers, voting, memberFile, ledger, lossScope,
                 newDirectory, histories, clock, fileWork);
         introductions = new Introductions(peers, voting, lossDetection,

@@ -186,7 +186,9 @@ public final class RunningNode<R> {
         AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),
                 loaded.isMismatched() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
-        host.strays.start(id, end);
+        if (bindings.keepsStrayMark(end)) {
+            host.memberFile.add(id); // An earlier release may have ended the loss, and kept the entries.
+        }
         OwnHistory history = new OwnHistory(id, host.histories);
         history.load(host.writer.stored(id), applied.index());
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {

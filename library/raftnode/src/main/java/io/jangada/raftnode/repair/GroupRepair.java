@@ -3,8 +3,6 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.model.ConfChangeSingle;
-import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.LeftBehindException;
@@ -23,9 +21,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -33,11 +29,10 @@ import java.util.function.Consumer;
  *
  * @param rejoin repairs the peers
  * @param fileWork runs the tasks that write files
- * @param mayBeDisowned whether a refused peer's next report may show that this member's log is stray
  */
 public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effects, Fence fence,
         VotingRight votingRight, Rejoin rejoin, Bindings bindings,
-        Executor fileWork, BooleanSupplier mayBeDisowned) implements GroupPart {
+        Executor fileWork) implements GroupPart {
 
     private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -52,24 +47,11 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
 
     /** Called once {@code change}, of the entry {@code id}, is in force. The bindings already have it. */
     public void changed(EntryId id, ConfChange change) {
-        if (movesGroupHere(change)) {
-            bindings.movedHere(id);
-        }
         rejoin.changed(id, change);
         votingRight.advance();
         if (!bindings.isSaved()) { // Now, since a snapshot cannot wait for free space.
             saveBindings();
         }
-    }
-
-    /* Only this member takes the vote of another. A program may make any other joint change at each start, to grow a new group. */
-    private boolean movesGroupHere(ConfChange change) {
-        var conf = group.status().confState();
-        return change.changes()
-                .contains(new ConfChangeSingle(ConfChangeType.ADD_NODE, group.memberId()))
-                && conf.voters().size() == conf.votersOutgoing().size()
-                && conf.voters().stream().filter(id -> !conf.votersOutgoing().contains(id))
-                        .toList().equals(List.of(group.memberId()));
     }
 
     /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */
@@ -83,7 +65,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
     /** Takes this member's binding from the answer of {@code peer}, whose log is durable up to {@code peerLog}. */
     void peerBinds(long peer, Binding binding, EntryId peerLog) {
         if (fence.isOwn(binding.at().term()) && !group.isStopped()) {
-            if (!mayBeDisowned.getAsBoolean() && votingRight.maybeBeginRepair(binding)) {
+            if (votingRight.maybeBeginRepair(binding)) {
                 inbox.post(new GroupEvent.Demoted(peer, binding));
             }
             bindings.learn(group.memberId(), binding);

@@ -39,7 +39,6 @@ public final class LossCheck {
     private final PromiseLedger ledger;
     private final Witnesses witnesses;
     private final LossScope scope;
-    private final SparedLogs spared;
     private final Clock clock;
     /** By peer, when it first said that an unknown run of this member is alive. */
     private final Map<Long, Long> conflictSinceNanos = new HashMap<>();
@@ -56,7 +55,6 @@ public final class LossCheck {
         this.witnesses = witnesses;
         this.scope = scope;
         this.clock = clock;
-        spared = new SparedLogs(ledger.strays(), witnesses);
     }
 
     /** Lets a group that may have changed check its answers. */
@@ -94,10 +92,7 @@ public final class LossCheck {
     /** Takes the runs and the logs in the report of {@code peer}. */
     public void receiveReport(long peer, Report report) {
         witnesses.receiveReport(peer, report);
-        forEach(report.histories(), (group, _) -> group.otherHistories().reportedBy(peer));
-        if (witnesses.knewLostRun(peer)) {
-            forEach(report.durable(), (group, log) -> spared.peerHas(peer, group, log));
-        }
+        forEach(report.durable(), (group, _) -> group.otherHistories().reportedBy(peer));
     }
 
     /**
@@ -135,11 +130,11 @@ public final class LossCheck {
             case NO_LOSS -> passToGroups(peer, answer);
             case UNDECIDED -> disputeSinceNanos.putIfAbsent(peer, clock.nanos());
             case SECOND_PROCESS -> failIfConflictLasts(peer, answer.known());
-            case LOST_RUN -> recordLostRun(peer, answer);
+            case LOST_RUN -> recordLostRun(peer, answer.known());
             case SUCCESSOR -> {
                 scope.superseded();
                 groups.stream().forEach(group -> group.votingRight().superseded());
-                recordLostRun(peer, answer);
+                recordLostRun(peer, answer.known());
             }
         }
     }
@@ -180,11 +175,8 @@ public final class LossCheck {
     }
 
     private void passToGroups(long peer, ReportAnswer answer) {
-        forEach(answer.promises(), (group, _) -> {
-            if (ledger.of(peer).reports(group.id())) { // That report may have come before the group's start, or before its mark.
-                spared.peerHas(peer, group, ledger.lastReport(peer, group.id()).durable());
-            }
-        });
+        // The peer's report may have come before the group's start.
+        forEach(answer.promises(), (group, _) -> group.otherHistories().reportedBy(peer));
         forEach(answer.promises(), (group, _) -> group.firstEntries().peerNames(peer,
                 answer.electorates().get(group.id())));
         if (witnesses.counts(peer, answer)) {
@@ -250,8 +242,7 @@ public final class LossCheck {
      * Every group must record its loss first. Once the directory remembers the lost run, the peer accepts the current run, and no longer
      * reveals the loss.
      */
-    private void recordLostRun(long peer, ReportAnswer answer) {
-        Run run = answer.known();
+    private void recordLostRun(long peer, Run run) {
         scope.coverAllGroups();
         boolean isRecorded = true;
         Set<Long> started = new HashSet<>();
@@ -259,19 +250,9 @@ public final class LossCheck {
             started.add(group.id());
             isRecorded &= !scope.covers(group.id()) || recordLoss(group, peer, run);
         }
-        StrayLogs strays = ledger.strays();
-        // At once: a leader that never met this member may begin the repair.
-        boolean areMarked = !witnesses.isLoneStranger(peer) || !strays.mayHaveBegunAgain(run)
-                || strays.markAfterProof(answer.usedGroups()::mayContain, this::knowsThisDirectory);
-        if (areMarked && isRecorded && !file.isFull() && spared.mark()) {
+        if (isRecorded && !file.isFull()) {
             record(run, started);
         }
-    }
-
-    /* A peer that has lost its own disk gives way to this run, even if it has named the true directory. */
-    private boolean knowsThisDirectory(long peer) {
-        Run named = ledger.namedBy(peer);
-        return named != null && file.saved().remembers(named) && !witnesses.isExcused(peer);
     }
 
     /* Returns false if the group cannot tell yet whether it has lost data. */

@@ -5,8 +5,11 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.protocol.internal.Binding;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.HistoryId;
+import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.Inbox;
 import java.lang.System.Logger;
@@ -39,6 +42,7 @@ public final class OtherHistories {
     private final Inbox inbox;
     private final Fence fence;
     private final VotingRight right;
+    private final Bindings bindings;
     private final PromiseLedger ledger;
     private final Witnesses witnesses;
     private final Peers peers;
@@ -47,23 +51,31 @@ public final class OtherHistories {
     private volatile long ignoredLeader;
 
     public OtherHistories(Group group, Inbox inbox, Fence fence, VotingRight right,
-            PromiseLedger ledger, Witnesses witnesses, Peers peers) {
+            Bindings bindings, PromiseLedger ledger, Witnesses witnesses, Peers peers) {
         this.group = group;
         this.inbox = inbox;
         this.fence = fence;
         this.right = right;
+        this.bindings = bindings;
         this.ledger = ledger;
         this.witnesses = witnesses;
         this.peers = peers;
     }
 
-    /** Whether {@code peer} surely has another history of this generation. */
+    /** Whether {@code peer} has another history of this generation. */
     public boolean includes(long peer) {
         return includes(report(peer));
     }
 
     boolean includes(GroupReport report) {
-        return own().contradicts(report.history()) && fence.isOwn(report.durable());
+        HistoryId own = counted(own(), right.hasLoss());
+        return own.contradicts(counted(report.history(), report.loss() != null))
+                && fence.isOwn(report.durable());
+    }
+
+    /* A member with a loss takes no entries, so it never learns of a commit that a crash has erased. Its entry may have been acknowledged. */
+    private static HistoryId counted(HistoryId id, boolean hasLoss) {
+        return hasLoss && id.number() != 0 ? new HistoryId(id.number(), true) : id;
     }
 
     /** Whether this member may take {@code sent} from a {@code leader} or a candidate. */
@@ -138,6 +150,25 @@ public final class OtherHistories {
         if (includes(peer)) {
             maybeLog();
         }
+        if (isOfFormerGroup(peer)) {
+            right.lost(("peer %x has log entries of another history of the group, and reports that this member used to"
+                    + " run on a different data directory").formatted(peer));
+        }
+    }
+
+    /*
+     * A sole founder continues after a loss that only outsiders prove, because nobody could repair it. But the lost disk may have had other
+     * members in this group, which were away. A member that a repair has bound needs no such proof: a quorum has given it its log.
+     */
+    private boolean isOfFormerGroup(long peer) {
+        GroupReport theirs = report(peer);
+        return witnesses.knewLostRun(peer) && right.knowsMembers()
+                && (own().isCommitted() ? own().number() != theirs.history().number() : right.isAlone())
+                && theirs.history().isCommitted() && Generations.isPastStart(theirs.durable())
+                && fence.isOwn(theirs.durable())
+                && !Generations.isRecoveredAfter(group.status().term(), theirs.durable().index())
+                && !group.members().contains(peer)
+                && bindings.of(group.memberId()).equals(Binding.NONE);
     }
 
     private void maybeLog() {

@@ -19,6 +19,7 @@ import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,7 @@ public final class PromiseLedger {
     private final Clock clock;
     private final Executor fileWork;
     private final MemberFile file;
-    private final StrayLogs strays;
+    private final Supplier<List<StoredGroup>> stored;
     private final PeerLogsFile logsFile;
     private final Groups<ReportedGroup> groups;
     private final Map<Long, PeerReports> peers = new ConcurrentHashMap<>();
@@ -64,7 +66,7 @@ public final class PromiseLedger {
     private final Map<Long, Run> accepted = new HashMap<>();
     private boolean usesLogsFile;
 
-    public PromiseLedger(Peers table, MemberFile file, StrayLogs strays,
+    public PromiseLedger(Peers table, MemberFile file, Supplier<List<StoredGroup>> stored,
             Groups<ReportedGroup> groups,
             Disk disk,
             Executor fileWork, Clock clock) {
@@ -72,7 +74,7 @@ public final class PromiseLedger {
         this.fileWork = fileWork;
         this.clock = clock;
         this.file = file;
-        this.strays = strays;
+        this.stored = stored;
         this.groups = groups;
         logsFile = new PeerLogsFile(disk, file.path().resolveSibling(PeerLogsFile.NAME));
         Map<Long, Map<Long, EntryId>> more = logsFile.read(file.saved());
@@ -123,10 +125,6 @@ public final class PromiseLedger {
     Run namedBy(long peer) {
         PeerReports known = peers.get(peer);
         return known == null ? null : known.named();
-    }
-
-    StrayLogs strays() {
-        return strays;
     }
 
     PeerReports of(long peer) {
@@ -196,9 +194,6 @@ public final class PromiseLedger {
                 && alive(peer).filter(run -> !run.equals(report.run())).isPresent();
         if (mustWait || !isAcceptable(peer, report)) {
             accepted.remove(peer);
-            if (revealsStrayLogs(peer, report)) {
-                strays.mark();
-            }
             answer(peer, report, reply);
             return;
         }
@@ -215,20 +210,10 @@ public final class PromiseLedger {
 
     private void record(long peer, Report report, Consumer<ReportAnswer> reply) {
         Run known = recorded(peer);
-        if (known.equals(Run.NONE) && !file.saved().remembers(report.known())) {
-            // The peer is about to prove a loss. StrayLogs must then see that this directory has never met it.
-            reply.accept(askAgain());
-            return;
-        }
         // The answer may let the peer vote, so its run must be durable here first.
         Set<Long> left = table.left();
         file.update(record -> record.accept(peer, known, report.run(), left),
                 () -> answer(peer, report, reply));
-    }
-
-    private ReportAnswer askAgain() {
-        return new ReportAnswer(Run.NONE, false, Map.of(), Set.of(), Map.of(), Map.of(),
-                file.saved().run(), GroupSet.ANY);
     }
 
     private Run recorded(long peer) {
@@ -263,13 +248,7 @@ public final class PromiseLedger {
 
     private boolean isAcceptable(long peer, Report report) {
         Run known = recorded(peer);
-        return known.equals(report.run()) || known.equals(Run.NONE)
-                || (known.equals(report.follows()) && !revealsStrayLogs(peer, report));
-    }
-
-    /* The peer repeats its proof only while this member keeps the disowned run. */
-    private boolean revealsStrayLogs(long peer, Report report) {
-        return report.disowns() && report.follows().equals(recorded(peer)) && !strays.areMarked();
+        return known.equals(report.run()) || known.equals(Run.NONE) || known.equals(report.follows());
     }
 
     private Optional<Run> alive(long peer) {
@@ -328,14 +307,14 @@ public final class PromiseLedger {
         return group == null || group.otherHistories().includes(report.about(id)) ? null : group;
     }
 
-    /* A peer on another directory is about to judge its logs (StrayLogs). A report may come later, or omit a group that has not started. */
+    /* A peer of release 0.7.0 on another directory stops each of its groups that may be among these. */
     private GroupSet usedGroups(long peer, Report report, int roomBytes) {
         if (isAcceptable(peer, report) || recorded(peer).sharesDirectory(report.run())) {
             return GroupSet.ANY;
         }
         Set<Long> used = new HashSet<>(of(peer).promisedGroups());
         // The WAL keeps an empty log of a destroyed group.
-        strays.stored().get().stream().filter(log -> log.lastIndex() > 0)
+        stored.get().stream().filter(log -> log.lastIndex() > 0)
                 .forEach(log -> used.add(log.group()));
         groups.stream().forEach(group -> used.add(group.id()));
         return used.size() * Long.BYTES > roomBytes ? GroupSet.ANY : GroupSet.of(used);

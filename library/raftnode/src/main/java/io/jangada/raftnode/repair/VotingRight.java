@@ -113,8 +113,6 @@ public final class VotingRight {
     private volatile long lastChange;
     /** Whether this member has known no other voter since its loss. Written by the node loop, read by any thread. */
     private volatile boolean wasAlone;
-    /** Whether the log may have had entries when the loss began. Written by the node loop, read by any thread. */
-    private volatile boolean hadEntries;
     /** See {@link #dispute}. Written by the node loop, read by any thread. */
     private volatile @Nullable String dispute;
 
@@ -142,7 +140,6 @@ public final class VotingRight {
         token = start.token();
         state = losses.has(group) || start.isMismatched() ? State.LOST_DATA : State.ASKING;
         wasAlone = start.mayHaveLed();
-        hadEntries = Generations.isPastStart(start.log());
         storedBinding = bindings.of(start.member());
         startIndex = membership.get().index();
         step = state == State.LOST_DATA ? RepairStep.KEEPS_DATA : RepairStep.NONE;
@@ -267,17 +264,12 @@ public final class VotingRight {
     }
 
     /**
-     * Whether this member has lost data, and may have written another history since: as the only voter, or as {@link StrayLogs} tells.
+     * Whether this member has lost data, and may have written another history since: as the only voter, or as a stray mark tells.
      * No leader can repair it, because its entries may pass for the group's.
      */
     public boolean isLeftBehind() {
         return state == State.LOST_DATA && (bindings.isStray()
                 || (wasAlone && OnlyVoter.is(start.member(), membership.get().confState())));
-    }
-
-    /** Whether this member has lost data, and a repair would continue entries from before it knew that. */
-    public boolean hasUnprovenEntries() {
-        return state == State.LOST_DATA && hadEntries;
     }
 
     /** Whether this member has lost data, and does not have its former role back in {@code members}. */
@@ -337,7 +329,6 @@ public final class VotingRight {
         isMismatched = false;
         lastChange = 0;
         wasAlone = false;
-        hadEntries = false;
         step = RepairStep.AWAITS_SNAPSHOT;
         report();
     }
@@ -496,7 +487,6 @@ public final class VotingRight {
         }
         token = start.token() + ++lossCount;
         wasAlone = isAlone();
-        hadEntries |= state != State.ASKING;
         losses.add(group);
         step = RepairStep.KEEPS_DATA;
         state = State.LOST_DATA;

@@ -119,13 +119,6 @@ public final class Witnesses {
         return file.saved().remembers(run) || run.equals(excused.get(peer));
     }
 
-    /** Whether this directory has never met {@code witness}, and no peer that it trusts names the same run. */
-    boolean isLoneStranger(long witness) {
-        return !ledger.hasMet(witness) && named.keySet().stream()
-                .filter(peer -> ledger.hasMet(peer) && !ledger.doubts(peer) && !isExcused(peer))
-                .noneMatch(peer -> namedBy(peer).equals(namedBy(witness)));
-    }
-
     /** Whether {@code peer} has recorded a run of this member that the data directory does not remember. Any thread. */
     public boolean knowsMissingRun(long peer) {
         return !mayFollow(peer, namedBy(peer));
@@ -141,7 +134,7 @@ public final class Witnesses {
         return excused.containsKey(peer);
     }
 
-    /** See {@link Report#disowns}. Any thread. */
+    /** See {@link Report#disowns}, which only peers of release 0.7.0 read. Any thread. */
     boolean isDisowned(Run run) {
         return disowned.contains(run);
     }

@@ -63,8 +63,8 @@
  *
  * <h2>Limits and models</h2>
  * Detection needs a reachable peer that remembers more than the disk does, and a repair needs a quorum without the member. If too
- * many voters have lost data, the group halts ({@code StuckElection}). A member that may have written another history is stopped
- * instead of repaired ({@link StrayLogs}). docs/internals/recovery.md lists all limits, and ADRs 5 and 43 have the alternatives.
+ * many voters have lost data, the group halts ({@code StuckElection}). A member of another history keeps its data,
+ * and is not repaired ({@link OtherHistories}). docs/internals/recovery.md lists all limits, and ADRs 5 and 43 have the alternatives.
  * {@code LogStart} explains when a member with an empty disk may bootstrap a new group.
  *
  * <p>In docs/spec, Recovery.tla models the detection, Binding.tla and BindingLiveness.tla the repair, and Promotion.tla the

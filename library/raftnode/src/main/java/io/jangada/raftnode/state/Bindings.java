@@ -43,34 +43,28 @@ public final class Bindings {
         return table.byMember().getOrDefault(member, Binding.NONE);
     }
 
-    /** Whether {@code member} has a binding. A spared log gives one to each member that it adds or removes, which lets any log count. */
-    public boolean has(long member) {
-        return table.byMember().containsKey(member);
-    }
-
     /** The ID of the log on this disk; 0 if no repair has bound it. */
     public long ownLogId() {
         return table.own().index();
     }
 
-    /** Whether the log on this disk may stem from another history. */
+    /** Whether an earlier release has marked the log on this disk, because it may stem from another history. No repair binds such a log. */
     public boolean isStray() {
-        return file.doubt(group) == BindingsFile.Doubt.STRAY;
+        return file.get(group).isStray();
+    }
+
+    /** Whether a group that starts with {@code log} is stray. Clears the mark of a log that has given up its entries, or was recovered. Blocks. */
+    public boolean keepsStrayMark(EntryId log) throws IOException {
+        if (isStray() && !Generations.isPastStart(log)) {
+            file.clearStrayMark(group);
+            save();
+        }
+        return isStray();
     }
 
     /** Records that {@code binding} names the log on this disk. */
     public synchronized void claim(Binding binding) {
-        if (!isStray()) {
-            file.mark(group, BindingsFile.Doubt.NONE);
-        }
         set(new EntryId(binding.at().term(), binding.logId()), table.byMember());
-    }
-
-    /** Records that the entry {@code id} has moved the group to this member. Its log keeps its ID. */
-    public synchronized void movedHere(EntryId id) {
-        if (table.own().equals(EntryId.ZERO)) {
-            set(new EntryId(id.term(), 0), table.byMember());
-        }
     }
 
     /** Takes a committed entry from the log. */
@@ -85,9 +79,6 @@ public final class Bindings {
         for (ConfChangeSingle one : plain.changes()) {
             learn(one.nodeId(),
                     RepairEntries.apply(of(one.nodeId()), id, one.type(), plain.context()));
-            if (file.doubt(group) == BindingsFile.Doubt.SPARED && !has(one.nodeId())) {
-                learn(one.nodeId(), new Binding(id, 0, 0, false));
-            }
         }
     }
 
@@ -126,7 +117,7 @@ public final class Bindings {
 
     /** Lets any log of {@code members} count again, whatever the entries before {@code at} say. For a forced cluster, which keeps its log. */
     public synchronized void clear(EntryId at, Set<Long> members) {
-        file.mark(group, BindingsFile.Doubt.NONE);
+        file.clearStrayMark(group);
         set(EntryId.ZERO, Map.of());
         members.forEach(member -> learn(member, new Binding(at, 0, 0, false)));
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair, and got no moved group,
- * has no file. Thread-safe: a concurrent map, and a lock while it writes.
+ * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair has no file.
+ * Thread-safe: a concurrent map, and a lock while it writes.
  */
 public final class BindingsFile {
     /** The name of the file, in the log's directory. */
@@ -26,38 +26,31 @@ public final class BindingsFile {
     /** One bad sector must not damage both copies. */
     private static final int SECTOR_BYTES = 4_096;
 
-    /** Whether the log on this disk may stem from another history. */
-    public enum Doubt {
-        NONE,
-        /** It may, so no repair may bind it. */
-        STRAY,
-        /** It was an only voter's when the host found its first loss. No peer of its group has spoken against it. */
-        SPARED
-    }
-
     /**
      * The bindings of one group.
      *
-     * @param own the term and the ID with which a leader has bound the log on this disk, or moved the group here; zero if none has
+     * @param own the term and the ID with which a leader has bound the log on this disk; zero if none has. Release 0.7.0 also
+     *     records a move here, with the ID 0
+     * @param isStray see {@link Bindings#isStray}
      */
-    record Table(EntryId own, Map<Long, Binding> byMember, Doubt doubt) {
+    record Table(EntryId own, Map<Long, Binding> byMember, boolean isStray) {
 
-        static final Table EMPTY = new Table(EntryId.ZERO, Map.of(), Doubt.NONE);
+        static final Table EMPTY = new Table(EntryId.ZERO, Map.of(), false);
 
         Table {
             byMember = Map.copyOf(byMember);
         }
 
         void write(FieldWriter out) {
-            out.entryId(own).map(byMember, one -> one.write(out)).flag(doubt == Doubt.STRAY)
-                    .flag(doubt == Doubt.SPARED);
+            out.entryId(own).map(byMember, one -> one.write(out)).flag(isStray).flag(false);
         }
 
         static Table read(FieldReader in) {
             EntryId own = in.entryId();
             Map<Long, Binding> byMember = in.map(Binding.COUNT_MAX, () -> Binding.read(in));
-            Doubt stray = in.flag() ? Doubt.STRAY : Doubt.NONE;
-            return new Table(own, byMember, in.flag() ? Doubt.SPARED : stray);
+            boolean isStray = in.flag();
+            var _ = in.flag(); // Earlier releases marked the log of an only voter that had continued after a loss.
+            return new Table(own, byMember, isStray);
         }
     }
 
@@ -82,21 +75,11 @@ public final class BindingsFile {
 
     /** Returns the new table. */
     Table put(long group, EntryId own, Map<Long, Binding> byMember) {
-        return update(group, before -> new Table(own, byMember, before.doubt()));
+        return update(group, before -> new Table(own, byMember, before.isStray()));
     }
 
-    /** Whether a leader has moved {@code group} to this disk, and has not given its log an ID in a repair since. */
-    public boolean hasMovedHere(long group) {
-        EntryId own = get(group).own();
-        return own.term() != 0 && own.index() == 0;
-    }
-
-    public Doubt doubt(long group) {
-        return get(group).doubt();
-    }
-
-    public void mark(long group, Doubt doubt) {
-        update(group, before -> new Table(before.own(), before.byMember(), doubt));
+    void clearStrayMark(long group) {
+        update(group, before -> new Table(before.own(), before.byMember(), false));
     }
 
     private Table update(long group, UnaryOperator<Table> change) {
@@ -115,8 +98,7 @@ public final class BindingsFile {
         } catch (DiskFullException noRoom) {
             // An operator destroys groups to get room. The record of a move binds nobody, so it may wait for the next save.
             Table left = saved.getOrDefault(group, Table.EMPTY);
-            if (left.own().index() != 0 || !left.byMember().isEmpty()
-                    || left.doubt() != Doubt.NONE) {
+            if (left.own().index() != 0 || !left.byMember().isEmpty() || left.isStray()) {
                 throw noRoom;
             }
         }

@@ -62,9 +62,8 @@ class MessageFilterTest {
             read            | ON_ITS_OWN outsider              | drop not-a-member
             proposal        | ON_ITS_OWN                       | pass
             proposal        | outsider                         | pass
-            append          | MAY_BE_DISOWNED                  | drop may-be-stray
-            append          | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
-            heartbeat       | SENDER_MAY_PROVE_LOSS            | drop may-be-stray
+            append          | SENDER_MAY_PROVE_LOSS            | drop unproven-history
+            heartbeat       | SENDER_MAY_PROVE_LOSS            | drop unproven-history
             first-entries   | SENDER_MAY_PROVE_LOSS empty LIST_CONFIRMED | pass
             acknowledgement | SENDER_MAY_PROVE_LOSS            | pass
             campaign        | SENDER_FOUNDED_APART             | drop other-member-list
@@ -117,8 +116,7 @@ class MessageFilterTest {
             SENDER_OF_OTHER_HISTORY | true | drop other-history
             SENDER_HISTORY_UNPROVEN | true | drop unproven-history
             later-generation | true  | drop other-generation
-            MAY_BE_DISOWNED  | true  | drop may-be-stray
-            SENDER_MAY_PROVE_LOSS       | true | drop may-be-stray
+            SENDER_MAY_PROVE_LOSS       | true | drop unproven-history
             SENDER_MAY_PROVE_LOSS empty | true | pass
             """)
     void snapshotNeedsATrustedSender(String situation, boolean isWellAddressed, String expected) {

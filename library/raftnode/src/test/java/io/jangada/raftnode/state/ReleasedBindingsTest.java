@@ -8,14 +8,15 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.RepairEntries;
-import io.jangada.raftnode.state.BindingsFile.Doubt;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,12 +35,10 @@ class ReleasedBindingsTest {
     void writesTheReleasedFile(@TempDir Path directory) throws IOException {
         BindingsFile file = open(directory);
         file.put(7, OWN, Map.of(1L, BINDING));
-        file.mark(7, Doubt.SPARED);
 
         file.save(7);
 
-        assertThat(directory.resolve("bindings"))
-                .hasBinaryContent(HexFormat.of().parseHex(HALF + HALF));
+        assertThat(directory.resolve("bindings")).hasBinaryContent(withFlags("0000"));
     }
 
     @Test
@@ -47,7 +46,31 @@ class ReleasedBindingsTest {
         Files.write(directory.resolve("bindings"), HexFormat.of().parseHex(HALF + HALF));
 
         assertThat(open(directory).get(7))
-                .isEqualTo(new BindingsFile.Table(OWN, Map.of(1L, BINDING), Doubt.SPARED));
+                .isEqualTo(new BindingsFile.Table(OWN, Map.of(1L, BINDING), false));
+    }
+
+    @Test
+    void storedStrayMarkCountsUntilTheLogIsGivenUp(@TempDir Path directory) throws IOException {
+        Files.write(directory.resolve("bindings"), withFlags("0100"));
+        Bindings bindings = new Bindings(7, open(directory));
+        bindings.keepOnly(1, BINDING);
+        bindings.save();
+        assertThat(new Bindings(7, open(directory)).keepsStrayMark(OWN)).isTrue();
+
+        assertThat(bindings.keepsStrayMark(EntryId.ZERO)).isFalse();
+
+        assertThat(new Bindings(7, open(directory)).isStray()).isFalse();
+    }
+
+    /** The released file with other marks: stray, and one that this release ignores. */
+    private static byte[] withFlags(String flags) {
+        ByteBuffer half = ByteBuffer.wrap(HexFormat.of().parseHex(HALF));
+        half.put(CONTENT.length() / 2 - 2, HexFormat.of().parseHex(flags));
+        int contentBytes = half.capacity() - Integer.BYTES;
+        CRC32C checksum = new CRC32C();
+        checksum.update(half.array(), 0, contentBytes);
+        half.putInt(contentBytes, (int) checksum.getValue());
+        return ByteBuffer.allocate(2 * half.capacity()).put(half.array()).put(half.array()).array();
     }
 
     @Test

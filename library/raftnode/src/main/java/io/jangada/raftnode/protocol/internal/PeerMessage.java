@@ -196,7 +196,7 @@ public sealed interface PeerMessage {
      * @param bindings by group, the receiver's binding, if its report shows that it lacks that
      * @param sender the sender's current run
      * @param usedGroups the groups that the sender stores, or in which it remembers the receiver's promises. It lists them only if it proves
-     *     the loss of another directory; otherwise they may be {@linkplain GroupSet#ANY any}
+     *     the loss of another directory; otherwise they may be {@linkplain GroupSet#ANY any}. Only release 0.7.0 reads them
      */
     record ReportAnswer(Run known, boolean isAlive, Map<Long, EntryId> promises,
             Set<Long> strangerIn, Map<Long, Electorate> electorates,

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * @param logIds by group, the ID of the sender's log, unless that is 0
  * @param histories by group, the history of the sender's log, unless that is {@link HistoryId#NONE}
  * @param isProvisional whether the sender has lost the run that it follows, and has not voted beside a peer since
- * @param disowns whether the sender follows a run that it neither had nor has lost
+ * @param disowns whether the sender follows a run that it neither had nor has lost. Only release 0.7.0 reads this
  */
 public record Report(Run run, Run follows, Run known, GroupSet asks, Map<Long, EntryId> durable,
         Map<Long, Loss> losses, Map<Long, Long> logIds, Map<Long, HistoryId> histories,

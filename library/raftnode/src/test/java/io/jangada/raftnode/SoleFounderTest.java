@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * group 2, which spares group 1. In virtual time.
  */
 @Tag("slow")
-class SparedLogsTest {
+class SoleFounderTest {
     private final Hosts hosts = new Hosts(5);
 
-    SparedLogsTest() throws IOException {
+    SoleFounderTest() throws IOException {
         hosts.begin(1, 1);
         hosts.begin(2, 1, 4, 5);
         hosts.write(1, 1, "true");
@@ -49,7 +49,7 @@ class SparedLogsTest {
     }
 
     @Test
-    void noRepairContinuesASparedLogThatHasGrown() throws IOException {
+    void founderThatHasGrownStopsVotingAndKeepsItsData() throws IOException {
         addVoter(4);
 
         bringBack(2);
@@ -57,8 +57,12 @@ class SparedLogsTest {
         hosts.lead(2, 1);
         hosts.pause();
 
-        assertThat(hosts.node(1, 1).running().group().status().failure())
-                .containsInstanceOf(LeftBehindException.class);
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        assertThat(hosts.node(1, 1).details().problems()).extracting(GroupProblem::kind)
+                .contains(GroupProblem.OTHER_HISTORY);
+        assertThat(hosts.journal(1, 1).lines()).containsExactly("wrong");
+        hosts.write(2, 1, "later");
+        hosts.awaitLines(3, 1, "true", "later");
     }
 
     @Test
