@@ -231,10 +231,14 @@ class RowsOfPeersIT {
         scene.assertDiagnosed(host);
     }
 
-    /** Bootstraps the cluster, which needs all members. Then stops the last one, and deletes its data. */
+    /** Bootstraps the cluster without its last member. So the doctor knows no client URL of that member. */
     private static void serveWithoutLast(List<Host> hosts) throws Exception {
-        Host.serve(hosts);
-        hosts.getLast().wipe();
+        List<Host> majority = hosts.subList(0, hosts.size() - 1);
+        for (Host host : majority) {
+            host.start();
+            host.waiveMissingFounders();
+        }
+        Host.serve(majority);
     }
 
     /** Three stopped members with certificates of {@code authority} for their peer ports. */
