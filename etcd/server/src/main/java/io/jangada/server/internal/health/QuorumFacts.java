@@ -47,10 +47,6 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
 
     List<Finding> judge(String name, long id, Duration electionTimeout) {
         List<Finding> found = new ArrayList<>();
-        missing.judge(name).ifPresent(found::add);
-        if (!found.isEmpty()) { // The advice for a lost majority does not apply.
-            return found;
-        }
         split(name).or(() -> leaderless.map(span -> noLeader(name, span, electionTimeout)))
                 .ifPresent(found::add);
         if (elections > ELECTIONS_MAX) {
@@ -61,7 +57,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                             + " --heartbeat-interval and"
                             + " --election-timeout on all members."));
         }
-        vote(name, id).ifPresent(found::add);
+        missing.judge(name).or(() -> vote(name, id)).ifPresent(found::add);
         return found;
     }
 
@@ -86,7 +82,9 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
     }
 
     private Finding noLeader(String name, Duration span, Duration electionTimeout) {
-        if (span.compareTo(electionTimeout.multipliedBy(LEADERLESS_TIMEOUTS_MAX)) < 0) {
+        // The advice for a lost majority does not apply to a first start.
+        if (span.compareTo(electionTimeout.multipliedBy(LEADERLESS_TIMEOUTS_MAX)) < 0
+                || !missing.names().isEmpty()) {
             return noLeader(name);
         }
         String text = name + " has no leader after waiting " + Spans.text(span);
