@@ -126,7 +126,7 @@ class ConsolePageTest {
         assertThat(page.locator(".member")).hasCount(5);
         assertThat(page.locator(".member").first()).containsText(SCRIPT + " learner");
         assertThat(page.locator(".member[data-member=old]")).containsText("Jangada 0.7.0");
-        assertThat(page.locator(".message.live")).hasCount(5);
+        assertThat(page.locator(".message.live")).hasCount(6); // Two for each follower, and the responses of each copy.
         assertThat(page.locator("main script")).hasCount(0);
         screenshot(page, "overview-five");
         Pages.needsNoScrolling(page);
