@@ -86,7 +86,8 @@ class DirectoryStateTest {
             assertThat(again.result()).isEqualTo(new SessionAnswer.Answered<>(1));
             group.assertAllHave("a", "b", "c");
             assertThat(leader.state.saveCount).isOne();
-            assertThat(DataFiles.in(lagging.disk, lagging.directory().resolve("snap"))).as("streams")
+            assertThat(DataFiles.in(lagging.disk, lagging.directory().resolve("snap")))
+                    .as("streams")
                     .isEmpty();
             leader.save();
             assertThat(leader.saves()).hasSize(1);

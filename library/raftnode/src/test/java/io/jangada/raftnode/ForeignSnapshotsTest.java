@@ -73,7 +73,8 @@ class ForeignSnapshotsTest {
             only.save();
             only.stop();
             Path stray = only.saves().getFirst();
-            Path renamed = stray.resolveSibling("%016x".formatted(Long.parseLong(right, 16) + 99L * order));
+            Path renamed = stray
+                    .resolveSibling("%016x".formatted(Long.parseLong(right, 16) + 99L * order));
             Files.move(stray, renamed);
             Files.move(Path.of(stray + ".manifest"), Path.of(renamed + ".manifest"));
             Files.move(only.directory().resolve("wal"), home.resolve("stray-log"));
@@ -213,7 +214,8 @@ class ForeignSnapshotsTest {
 
         assertThat(hosts.host(1).create(config(1, NEW, 1), 0)).isTrue();
 
-        assertThat(filesSetAside()).containsExactly(first.getFirst() + (isCorrupt ? ".broken" : ""));
+        assertThat(filesSetAside())
+                .containsExactly(first.getFirst() + (isCorrupt ? ".broken" : ""));
     }
 
     @Test

@@ -179,7 +179,8 @@ class GroupDestroyTest {
             boolean isDestroyed = hosts.open(1).groups().isEmpty();
 
             outcomes.add(isDestroyed);
-            assertThat(DataFiles.in(disk, Path.of("/member/snap")).isEmpty()).isEqualTo(isDestroyed);
+            assertThat(DataFiles.in(disk, Path.of("/member/snap")).isEmpty())
+                    .isEqualTo(isDestroyed);
             assertThat(disk.exists(Path.of("/member/peers/1.peers"))).isEqualTo(!isDestroyed);
             hosts.begin(1, 1);
             hosts.write(1, 1, "last");

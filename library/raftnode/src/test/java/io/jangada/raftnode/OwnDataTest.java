@@ -30,7 +30,8 @@ class OwnDataTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
-    void databasesOutlastTheLossOfAllHostDirectories(boolean tellsOfData, boolean createsAtEachStart)
+    void databasesOutlastTheLossOfAllHostDirectories(boolean tellsOfData,
+            boolean createsAtEachStart)
             throws IOException {
         try (var group = new DirectoryGroup(home, 3, FileDisk::new)) {
             group.write("a");
@@ -287,7 +288,8 @@ class OwnDataTest {
         hosts.crash(1);
         hosts.cluster.hostOptions = _ -> RaftHost.builder(8, 1, Path.of("/new"));
 
-        assertThatThrownBy(() -> hosts.open(1).startFrom(export, config(1, GroupStart.NEW, 1), live))
+        assertThatThrownBy(
+                () -> hosts.open(1).startFrom(export, config(1, GroupStart.NEW, 1), live))
                 .hasMessageContaining("Restore onto empty storage");
 
         assertThat(live.lines()).containsExactly("a", "b");

@@ -309,7 +309,8 @@ class ReinstalledHostTest {
     /** Host 1 has met all voters. They repair it, and it later meets a true volume. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void groupThatAllFoundersHaveBegunAgainNeverOverwritesATrueVolume(boolean restarts) throws IOException {
+    void groupThatAllFoundersHaveBegunAgainNeverOverwritesATrueVolume(boolean restarts)
+            throws IOException {
         open(2, 3);
         hosts.begin(1, 1, 2, 3);
         hosts.write(1, 1, "true");

@@ -117,7 +117,8 @@ class RepairTest {
         long term = group.peer(1).node().status().term();
         group.peers.forEach(Peer::stop);
         MemoryDisk diverged = group.peer(3).disk();
-        group.peers.forEach(peer -> group.cluster.disks.put(peer.id, copies.get((int) peer.id - 1)));
+        group.peers
+                .forEach(peer -> group.cluster.disks.put(peer.id, copies.get((int) peer.id - 1)));
         group.startAll();
         group.write(1, LIVE);
         assertThat(group.peer(1).node().status().term()).isEqualTo(term);

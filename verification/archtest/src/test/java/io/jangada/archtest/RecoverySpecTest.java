@@ -226,7 +226,8 @@ class RecoverySpecTest {
 
     @Test
     void joinerVotesWithoutTheAnswerOfEachVoter() throws Exception {
-        assertThat(checkDirectories(FOUNDED + ", Joiners = {d}, Leavers = {c}", "JoinersWaitForAll"))
+        assertThat(
+                checkDirectories(FOUNDED + ", Joiners = {d}, Leavers = {c}", "JoinersWaitForAll"))
                 .contains("Invariant JoinersWaitForAll is violated");
     }
 

@@ -41,12 +41,14 @@ final class MissingFounders {
     }
 
     Optional<String> explain() {
-        return Optional.of(right.missingFounders()).filter(ids -> !ids.isEmpty()).map(this::explain);
+        return Optional.of(right.missingFounders()).filter(ids -> !ids.isEmpty())
+                .map(this::explain);
     }
 
     private String explain(List<Long> missing) {
         return "the data directory is new, so the member votes only after each voter has responded once, and the"
-                + " members " + Comparisons.hex(missing) + " have not. Start the group on them. If this member has"
+                + " members " + Comparisons.hex(missing)
+                + " have not. Start the group on them. If this member has"
                 + " run before, check that its volume is mounted. Only if it has never run in this group, you can"
                 + " do without them: stop the group, call RaftHost.declareNew(" + group.id()
                 + "), and start it again";

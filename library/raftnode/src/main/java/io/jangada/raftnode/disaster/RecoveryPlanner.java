@@ -164,7 +164,9 @@ public final class RecoveryPlanner {
                 if (counts(end, hasLeft, known)) {
                     logs.put(peer,
                             new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag(),
-                                    in.hasMore() ? Optional.of(HistoryId.read(in)) : Optional.empty()));
+                                    in.hasMore()
+                                            ? Optional.of(HistoryId.read(in))
+                                            : Optional.empty()));
                 }
             }
         });

@@ -33,7 +33,8 @@ final class Survivors {
         @Override
         public String toString() {
             return "ends at " + end + ", with commit index " + commit
-                    + history.filter(HistoryId::isCommitted).map(id -> " in history " + id).orElse("")
+                    + history.filter(HistoryId::isCommitted).map(id -> " in history " + id)
+                            .orElse("")
                     + (hasLoss ? " (this member reports the problem lost-data)" : "");
         }
     }

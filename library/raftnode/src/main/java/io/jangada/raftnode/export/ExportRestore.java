@@ -96,7 +96,8 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
             refuseOwnData(config.group(), working.obstacleToFirstLoad(isDeclaredNew));
         } else if (isPersistent && !isReplaceable(held.last(), tail, attempt)) {
             refuseOwnData(config.group(), Optional.of("The state machine has applied entry "
-                    + held.last() + ". Restore onto empty storage, or move the state machine's files away"));
+                    + held.last()
+                    + ". Restore onto empty storage, or move the state machine's files away"));
         }
         attempt.set();
         setSnapshotsAside(config.group());

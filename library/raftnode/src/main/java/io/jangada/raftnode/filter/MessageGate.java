@@ -60,7 +60,8 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
         own.fence().hear(header);
         boolean isWellAddressed = header.to() == own.group().memberId() && header.from() == from;
         if (MessageFilter.decideSnapshot(header, isWellAddressed,
-                situations.of(from, header, own.group().status())) instanceof Verdict.Drop(Reason reason)) {
+                situations.of(from, header,
+                        own.group().status())) instanceof Verdict.Drop(Reason reason)) {
             drops.count(reason);
             return Optional.empty();
         }

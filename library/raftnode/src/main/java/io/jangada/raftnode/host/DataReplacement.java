@@ -182,7 +182,8 @@ final class DataReplacement implements GroupPart {
                 "the repair waits, because the member cannot set its old data aside: "
                         + (failure.getMessage() == null ? failure : failure.getMessage()) + ". "
                         + (lacksRoom
-                                ? "Free or add disk space for " + files.data().directory().store().directory()
+                                ? "Free or add disk space for "
+                                        + files.data().directory().store().directory()
                                 : "Repair the cause")
                         + "; the member retries every " + RETRY.toSeconds()
                         + " s");

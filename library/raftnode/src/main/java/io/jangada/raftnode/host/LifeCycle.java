@@ -258,7 +258,8 @@ public final class LifeCycle {
                                 + " restore the export under a different group number");
             }
             EntryId first = new ExportRestore(data, settings.clusterId(),
-                    settings.random(), bursts).beginFrom(export, config, machine, isDeclaredNew(group));
+                    settings.random(), bursts)
+                    .beginFrom(export, config, machine, isDeclaredNew(group));
             RunningNode<R> node = launch(config, machine);
             node.snapshots().agreement().save(first);
             return node;

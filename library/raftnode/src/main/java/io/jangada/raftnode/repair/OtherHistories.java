@@ -83,7 +83,8 @@ public final class OtherHistories {
         HistoryId own = own();
         if (!own.isCommitted()) {
             // A leader with another ID must replace this member's entry. Equal terms would let it stay.
-            return own.number() == report(leader).history().number() || !peers.knowsHistories(leader)
+            return own.number() == report(leader).history().number()
+                    || !peers.knowsHistories(leader)
                     || group.history().cameFrom(leader) || !group.history().isConfirmedBy(sent);
         }
         if (!ledger.hasReport(leader, group.id())) {
@@ -139,9 +140,10 @@ public final class OtherHistories {
         } else if (isOnlyOneZero(id) && right.votes() && right.hasAnswerOf(id)
                 && canBeRepairedBy(id)) {
             right.superseded();
-            right.lost(("this member's log has the history ID %s, but the leader %x and a quorum of the voters have %s."
-                    + " A log loses its ID if release 0.7.0 replaces it")
-                    .formatted(own(), id, report(id).history()));
+            right.lost(
+                    ("this member's log has the history ID %s, but the leader %x and a quorum of the voters have %s."
+                            + " A log loses its ID if release 0.7.0 replaces it")
+                            .formatted(own(), id, report(id).history()));
         }
     }
 
@@ -151,8 +153,9 @@ public final class OtherHistories {
             maybeLog();
         }
         if (isOfFormerGroup(peer)) {
-            right.lost(("peer %x has log entries of another history of the group, and reports that this member used to"
-                    + " run on a different data directory").formatted(peer));
+            right.lost(
+                    ("peer %x has log entries of another history of the group, and reports that this member used to"
+                            + " run on a different data directory").formatted(peer));
         }
     }
 
@@ -163,7 +166,9 @@ public final class OtherHistories {
     private boolean isOfFormerGroup(long peer) {
         GroupReport theirs = report(peer);
         return witnesses.knewLostRun(peer) && right.knowsMembers()
-                && (own().isCommitted() ? own().number() != theirs.history().number() : right.isAlone())
+                && (own().isCommitted()
+                        ? own().number() != theirs.history().number()
+                        : right.isAlone())
                 && theirs.history().isCommitted() && Generations.isPastStart(theirs.durable())
                 && fence.isOwn(theirs.durable())
                 && !Generations.isRecoveredAfter(group.status().term(), theirs.durable().index())
@@ -194,8 +199,9 @@ public final class OtherHistories {
 
     private boolean isIgnoredLeader(long peer) {
         HistoryId theirs = report(peer).history();
-        return peer == ignoredLeader && (isApart(peer) || (!own().isCommitted() && own().number() != 0
-                && theirs.isKnown() && theirs.number() != own().number()));
+        return peer == ignoredLeader
+                && (isApart(peer) || (!own().isCommitted() && own().number() != 0
+                        && theirs.isKnown() && theirs.number() != own().number()));
     }
 
     /** Describes the problem for an operator; empty if there is none. */
@@ -205,12 +211,13 @@ public final class OtherHistories {
                 .collect(Collectors.joining(", "));
         return others.isEmpty()
                 ? Optional.empty()
-                : Optional.of(("the group has two histories (split brain): member %x has history %s, but %s. One side"
-                        + " was probably started on empty or wrong data directories. The sides ignore each other, and"
-                        + " keep their data. Check which side has your data, and restart the members of the other side"
-                        + " on their correct directories. If those are lost, export the group on these members, destroy"
-                        + " it, and start it with GroupStart.JOIN and an empty state")
-                        .formatted(group.memberId(), own(), others));
+                : Optional.of(
+                        ("the group has two histories (split brain): member %x has history %s, but %s. One side"
+                                + " was probably started on empty or wrong data directories. The sides ignore each other, and"
+                                + " keep their data. Check which side has your data, and restart the members of the other side"
+                                + " on their correct directories. If those are lost, export the group on these members, destroy"
+                                + " it, and start it with GroupStart.JOIN and an empty state")
+                                .formatted(group.memberId(), own(), others));
     }
 
     /* A peer that has begun again on another directory is not the voter that this member knows. */

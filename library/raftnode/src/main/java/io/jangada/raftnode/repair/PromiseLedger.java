@@ -248,7 +248,8 @@ public final class PromiseLedger {
 
     private boolean isAcceptable(long peer, Report report) {
         Run known = recorded(peer);
-        return known.equals(report.run()) || known.equals(Run.NONE) || known.equals(report.follows());
+        return known.equals(report.run()) || known.equals(Run.NONE)
+                || known.equals(report.follows());
     }
 
     private Optional<Run> alive(long peer) {

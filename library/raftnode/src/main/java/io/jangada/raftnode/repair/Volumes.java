@@ -114,8 +114,9 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     public void check(WalConfig config) throws IOException {
         Optional<String> mismatch = mismatch();
         if (mismatch.isPresent() && showOnlyVoter(config)) {
-            throw new IOException(mismatch.get() + ". This member is the only voter of a group, so no other"
-                    + " member could repair it. Nothing was changed. " + ADVICE);
+            throw new IOException(
+                    mismatch.get() + ". This member is the only voter of a group, so no other"
+                            + " member could repair it. Nothing was changed. " + ADVICE);
         }
         if (lostLog().isPresent()) {
             disk.createDirectories(walDirectory);

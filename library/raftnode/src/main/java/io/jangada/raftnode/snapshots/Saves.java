@@ -140,7 +140,8 @@ public final class Saves {
             sets.move(set, folder);
         }
         if (sets.hasFiles(folder.path())) {
-            LOGGER.log(Level.WARNING, folder.announce("saved states that the log does not continue"));
+            LOGGER.log(Level.WARNING,
+                    folder.announce("saved states that the log does not continue"));
         }
     }
 

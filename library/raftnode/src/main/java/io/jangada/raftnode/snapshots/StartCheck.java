@@ -291,7 +291,9 @@ public final class StartCheck {
     private StartPlan beyondLog(String what, AppliedState found, AppliedState held,
             StartPlan.Loading loading) {
         return waiting(held, found, what + " " + found.last() + ", but the log "
-                + (found.index() > lastIndex ? "ends at index " + lastIndex : "has another entry there")
+                + (found.index() > lastIndex
+                        ? "ends at index " + lastIndex
+                        : "has another entry there")
                 + ": the log and the state do not match. One of them may be an older copy", "",
                 loading);
     }

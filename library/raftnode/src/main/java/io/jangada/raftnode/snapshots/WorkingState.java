@@ -124,15 +124,17 @@ public final class WorkingState<R> {
     public Optional<String> obstacleToFirstLoad(boolean isDeclaredNew) throws IOException {
         return switch (data()) {
             case NONE -> Optional.empty();
-            case SOME -> Optional.of("DirectoryState.hasData returns true. If this host has lost its"
-                    + " directory, put that back, or start the group with GroupStart.JOIN to take a leader's data instead. To begin"
-                    + " a new group with this data, import it with DirectoryStateMachine.firstState. To begin"
-                    + " any new group, move the state's own files away");
+            case SOME ->
+                Optional.of("DirectoryState.hasData returns true. If this host has lost its"
+                        + " directory, put that back, or start the group with GroupStart.JOIN to take a leader's data instead. To begin"
+                        + " a new group with this data, import it with DirectoryStateMachine.firstState. To begin"
+                        + " any new group, move the state's own files away");
             case UNKNOWN -> isDeclaredNew
                     ? Optional.empty()
-                    : Optional.of("The host cannot tell whether there is any. Implement DirectoryState.hasData in "
-                            + state.getClass().getName()
-                            + "; it returns false if the state is only in memory");
+                    : Optional.of(
+                            "The host cannot tell whether there is any. Implement DirectoryState.hasData in "
+                                    + state.getClass().getName()
+                                    + "; it returns false if the state is only in memory");
         };
     }
 

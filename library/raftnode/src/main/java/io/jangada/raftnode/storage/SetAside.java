@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  * <p>Immutable. The methods block. One thread at a time sets aside the files of a group.
  */
 public record SetAside(Disk disk, Path directory) {
-    private static final Pattern NAME = Pattern.compile("group-(\\d{1,20})\\.(\\d{1,9})\\.([a-z-]+)");
+    private static final Pattern NAME = Pattern
+            .compile("group-(\\d{1,20})\\.(\\d{1,9})\\.([a-z-]+)");
 
     /** Why files are set aside. */
     public enum Reason {

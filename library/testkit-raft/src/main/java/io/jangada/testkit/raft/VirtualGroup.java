@@ -80,7 +80,8 @@ final class VirtualGroup<R, S> {
 
     /* A test may crash or isolate a founder before the others have heard from it. A wiped member waits, as it does in production. */
     private void maybeWaiveFounders(long member, GroupInternals node) {
-        if (firstDirectories.computeIfAbsent(member, _ -> node.directoryId()) == node.directoryId()) {
+        if (firstDirectories.computeIfAbsent(member, _ -> node.directoryId()) == node
+                .directoryId()) {
             node.waiveMissingFounders();
         }
     }

@@ -58,7 +58,8 @@ public record MissingFounders(List<String> names, String directory) {
                     .orElse(List.of());
         }
         String name = member.config().initialCluster().entrySet().stream()
-                .filter(one -> one.getValue().stream().map(ServerUrl::text).anyMatch(urls::contains))
+                .filter(one -> one.getValue().stream().map(ServerUrl::text)
+                        .anyMatch(urls::contains))
                 .map(Map.Entry::getKey).findFirst().orElseGet(() -> member.name(id));
         return urls.isEmpty() ? name : name + " (" + String.join(",", urls) + ")";
     }
@@ -67,8 +68,9 @@ public record MissingFounders(List<String> names, String directory) {
     public static void watch(LocalMember member, Set<String> waived) {
         GroupInternals group = GroupInternals.of(member.node());
         if (waived.contains(directory(group))) {
-            LOGGER.info("--bootstrap-with-majority names this data directory, so the member does not wait for"
-                    + " all initial members");
+            LOGGER.info(
+                    "--bootstrap-with-majority names this data directory, so the member does not wait for"
+                            + " all initial members");
             group.waiveMissingFounders();
         } else {
             member.loop().schedule(() -> of(member).warn(), WARN_NANOS);

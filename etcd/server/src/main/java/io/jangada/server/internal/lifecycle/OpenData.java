@@ -77,8 +77,10 @@ final class OpenData {
         }
         StoppedHost files = StoredMember.host(home.disk(), config, identity);
         StateRepair.requireVolumes(files, identity);
-        files.lostLog().ifPresent(why -> LOGGER.error("the WAL is missing reason=\"{}\" hint=\"{}\"",
-                why, "a leader will repair this member. If the other members cannot elect one, stop this member,"
+        files.lostLog().ifPresent(why -> LOGGER.error(
+                "the WAL is missing reason=\"{}\" hint=\"{}\"",
+                why,
+                "a leader will repair this member. If the other members cannot elect one, stop this member,"
                         + " and put its whole WAL directory back"));
     }
 

@@ -21,7 +21,7 @@ final class Observed {
 
     String name = "m1";
     QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE,
-                MissingFounders.NONE);
+            MissingFounders.NONE);
     OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of(), Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
     boolean hasTooOldPeer;

@@ -87,7 +87,8 @@ public record HistoryId(long number, boolean isCommitted) {
         if (!Generations.isPastStart(snapshot.id())) {
             return OPEN;
         }
-        return MemberAddresses.decode(snapshot.data()).stream().filter(one -> one.id() == CARRIER_ID)
+        return MemberAddresses.decode(snapshot.data()).stream()
+                .filter(one -> one.id() == CARRIER_ID)
                 .flatMap(one -> one.addresses().stream()).findFirst()
                 .map(hex -> new HistoryId(HexFormat.fromHexDigitsToLong(hex.host()), true))
                 .orElse(NONE);

@@ -228,7 +228,8 @@ class PeerMessageTest {
     void theLargestPageAndTheLargestAnswerFit() {
         assertFits(new ReportPage(9, 2, true, REPORT.with(byGroup(ReportPage.GROUPS_MAX,
                 new GroupReport(EntryId.ZERO, true, new Report.Loss(1, true), 1,
-                        HistoryId.OPEN))), Set.of(-1L)));
+                        HistoryId.OPEN))),
+                Set.of(-1L)));
         Set<Long> all = Set.copyOf(numbers(GroupSet.COUNT_MAX));
         int electorateBytes = Integer.BYTES + 3 * Long.BYTES;
         assertFits(new PageAnswer(new Run(1, 2), 9, true,

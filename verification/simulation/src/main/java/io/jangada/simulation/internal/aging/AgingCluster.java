@@ -115,7 +115,8 @@ final class AgingCluster {
                 () -> voters.stream().allMatch(host -> isWhole(host, group)),
                 () -> describe(group));
         voters.forEach(
-                host -> group.held.put(host.id, host.machine.member(group).orElseThrow().status().applied()));
+                host -> group.held.put(host.id,
+                        host.machine.member(group).orElseThrow().status().applied()));
         bed.time.runFor(Duration.ofMillis(10)); // A member may apply an entry before it has stored it.
     }
 
@@ -124,7 +125,8 @@ final class AgingCluster {
                 .map(RaftStatus::confState)
                 .filter(conf -> !conf.isJoint() && conf.learners().isEmpty()
                         && group.voters.equals(new TreeSet<>(conf.voters())))
-                .isPresent() && host.started(group).sum().get().count() >= group.history().seen().count();
+                .isPresent()
+                && host.started(group).sum().get().count() >= group.history().seen().count();
     }
 
     String describe(AgingGroup group) {

@@ -126,7 +126,8 @@ final class AgingHost {
             bed.tell("host " + id + " restarts while it joins " + group);
             configs.remove(group);
             restart();
-            GroupConfig listed = machine.host().groups().stream().filter(one -> one.group() == group.number)
+            GroupConfig listed = machine.host().groups().stream()
+                    .filter(one -> one.group() == group.number)
                     .findFirst()
                     .orElseThrow(
                             () -> new BrokenPromise(JOINS,

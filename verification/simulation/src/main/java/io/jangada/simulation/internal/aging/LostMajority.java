@@ -102,7 +102,8 @@ final class LostMajority {
     /** If rival recoveries have stopped each other, the operator keeps the later one. */
     private void chooseAmongRivals() throws IOException {
         for (AgingHost host : cluster.hosts(group.voters)) {
-            if (host.machine.member(group).isEmpty() && maybeRecover(host, group.history().seen())) {
+            if (host.machine.member(group).isEmpty()
+                    && maybeRecover(host, group.history().seen())) {
                 return;
             }
         }

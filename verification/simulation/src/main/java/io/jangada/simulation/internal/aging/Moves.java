@@ -23,7 +23,8 @@ record Moves(AgingCluster cluster) {
         for (int count = group.voters.size(); count < REPAIRING_VOTERS; count++) {
             Optional<Long> to = recruit(group);
             if (to.isPresent()) {
-                change(group, members -> members.addVoter(cluster.sim.links.member(to.get()), CATCH_UP));
+                change(group,
+                        members -> members.addVoter(cluster.sim.links.member(to.get()), CATCH_UP));
                 cluster.settle(group);
             }
         }
@@ -57,7 +58,8 @@ record Moves(AgingCluster cluster) {
             AgingHost from = anyVoter(group);
             cluster.bed.tell(group + " moves back to host " + home.id);
             enlist(group, home);
-            change(group, members -> members.move(from.id, cluster.sim.links.member(home.id), CATCH_UP));
+            change(group,
+                    members -> members.move(from.id, cluster.sim.links.member(home.id), CATCH_UP));
             dismiss(group, from);
         }
     }
@@ -65,7 +67,8 @@ record Moves(AgingCluster cluster) {
     private void move(AgingGroup group, AgingHost from) throws IOException {
         Optional<Long> to = recruit(group);
         if (to.isPresent()) {
-            change(group, members -> members.move(from.id, cluster.sim.links.member(to.get()), CATCH_UP));
+            change(group,
+                    members -> members.move(from.id, cluster.sim.links.member(to.get()), CATCH_UP));
             dismiss(group, from);
         }
     }

@@ -59,11 +59,13 @@ public final class OperatedHost {
     /** For how long the simulator has seen entries wait for the blocked apply thread. Without work, the host cannot notice that fault. */
     Duration blockedFor() {
         if (state == State.APPLY_BLOCKED && blockedSinceNanos.isEmpty()
-                && kept.values().stream().flatMap(group -> node(group).stream()).map(RaftNode::status)
+                && kept.values().stream().flatMap(group -> node(group).stream())
+                        .map(RaftNode::status)
                         .anyMatch(status -> status.applied() < status.commit())) {
             blockedSinceNanos = OptionalLong.of(cluster.bed.nanos());
         }
-        return Duration.ofNanos(cluster.bed.nanos() - blockedSinceNanos.orElse(cluster.bed.nanos()));
+        return Duration
+                .ofNanos(cluster.bed.nanos() - blockedSinceNanos.orElse(cluster.bed.nanos()));
     }
 
     boolean wasWiped() {

@@ -209,8 +209,9 @@ public final class Operator {
                         .toList());
         ChangeResult result = cluster.bed.result(change.call().apply(caller.membership()),
                 change.name());
-        cluster.bed.tell(group + ", " + change.name() + " on host " + caller.status().memberId() + ": "
-                + result);
+        cluster.bed
+                .tell(group + ", " + change.name() + " on host " + caller.status().memberId() + ": "
+                        + result);
         if (mustKeepMajority) {
             checks.keepsMajority(group, change.name());
         }

@@ -45,7 +45,8 @@ record OperatorChecks(OperatedCluster cluster) {
         long endNanos = cluster.bed.nanos() + SERVES_WITHIN.toNanos();
         while (group.membership().isMajority(id -> isHealthy(cluster.host(id), group))) {
             if (cluster.sim.leaders(group).findFirst()
-                    .filter(leader -> cluster.bed.result(leader.write(command), "a write to " + group))
+                    .filter(leader -> cluster.bed.result(leader.write(command),
+                            "a write to " + group))
                     .isPresent()) {
                 return true;
             }

@@ -85,7 +85,8 @@ final class ProgramCalls {
     }
 
     private void openSession(RaftNode<SessionAnswer<String>> node) {
-        run.bed.check(Session.open(node, () -> Instant.EPOCH.plusNanos(run.time.clock().wallNanos())),
+        run.bed.check(
+                Session.open(node, () -> Instant.EPOCH.plusNanos(run.time.clock().wallNanos())),
                 opening -> {
                     if (opening instanceof SessionOpening.Opened<String>(Session<String> session)) {
                         sessions.add(session);

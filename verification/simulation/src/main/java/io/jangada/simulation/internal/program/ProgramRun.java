@@ -263,7 +263,8 @@ public final class ProgramRun {
                     .ifPresent(leader -> bed.tell("the addition of " + host.id + ": "
                             + bed.result(leader
                                     .membership()
-                                    .addVoter(cluster.links.member(host.id), Duration.ofSeconds(10)))));
+                                    .addVoter(cluster.links.member(host.id),
+                                            Duration.ofSeconds(10)))));
             time.runFor(Duration.ofMillis(500));
         }
     }

@@ -97,7 +97,8 @@ final class Relocation {
     /** Makes the next call, if one is due. */
     void advance() throws IOException {
         calls.removeIf(
-                call -> call.result().isDone() || !cluster.sim.members(group).contains(call.caller()));
+                call -> call.result().isDone()
+                        || !cluster.sim.members(group).contains(call.caller()));
         if (isIdle() || !calls.isEmpty()) {
             return;
         }

@@ -144,7 +144,8 @@ record RepairChecks(RepairCluster cluster) {
             throws IOException {
         if (!cluster.passUntil(reached, Testbed.WAIT_MAX)) {
             throw new BrokenPromise(promise,
-                    "not within " + Testbed.WAIT_MAX.toSeconds() + " s in " + cluster.sim.describe(group));
+                    "not within " + Testbed.WAIT_MAX.toSeconds() + " s in "
+                            + cluster.sim.describe(group));
         }
     }
 }

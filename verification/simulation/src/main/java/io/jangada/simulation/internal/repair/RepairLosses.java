@@ -139,7 +139,8 @@ final class RepairLosses {
             unmounted.put(one.machine(), new TreeMap<>(one.machine().databases));
             one.machine().databases.clear();
             one.machine().lostData();
-            if (late.size() == 1 && one.groups().getFirst().settings.storage() == SimGroup.Storage.DIRECTORY) {
+            if (late.size() == 1
+                    && one.groups().getFirst().settings.storage() == SimGroup.Storage.DIRECTORY) {
                 runWithoutSaves(one);
             }
             one.run();

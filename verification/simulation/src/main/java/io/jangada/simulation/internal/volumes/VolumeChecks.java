@@ -79,7 +79,8 @@ record VolumeChecks(SimCluster cluster, List<MountingHost> hosts) {
                 ByteBuffer content = ByteBuffer.allocate((int) file.bytes());
                 file.read(content, 0);
                 for (int at = 0; at + 2 * Long.BYTES <= content.capacity(); at++) {
-                    sums.add(new Journal.Sum(content.getLong(at), content.getLong(at + Long.BYTES)));
+                    sums.add(
+                            new Journal.Sum(content.getLong(at), content.getLong(at + Long.BYTES)));
                 }
             }
         }
