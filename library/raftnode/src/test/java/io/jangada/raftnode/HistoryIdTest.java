@@ -15,6 +15,9 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.state.HistoryFile;
+import io.jangada.wal.disk.DiskCall;
+import io.jangada.wal.disk.DiskError;
+import io.jangada.wal.disk.DiskFault;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +73,20 @@ class HistoryIdTest {
 
         assertOneId(1, 2, 3);
         assertThat(id(1)).isEqualTo(drawn);
+    }
+
+    @Test
+    void logKeepsTheEntryWithTheIdWhileTheFileCannotBeWritten() throws IOException {
+        cluster.disk(1).faults((call, path) -> Optional
+                .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
+                .filter(_ -> call == DiskCall.WRITE && path.toString().contains(HistoryFile.NAME)));
+        found("first", 1);
+        write(1, 30);
+        HistoryId drawn = id(1);
+
+        restart(1);
+
+        assertThat(id(1).isSameAs(drawn)).isTrue();
     }
 
     @Test

@@ -61,6 +61,8 @@ import java.util.function.Supplier;
 public final class LossDetection {
     /** The ticks of 100 ms between two saves of the peers' terms and commit indexes. */
     private static final int SAVE_TICKS = 100;
+    /** New groups share this save. It comes early, because a snapshot on a full disk could not make it. */
+    private static final int HISTORY_SAVE_TICKS = 10;
 
     private final Peers peers;
     private final Groups<ReportedGroup> groups;
@@ -159,9 +161,9 @@ public final class LossDetection {
     void maybeSave(int tick) {
         if (tick % SAVE_TICKS == 0) {
             ledger.save(peers.members());
-            if (!histories.isSaved()) {
-                fileWork.execute(histories::maybeSave);
-            }
+        }
+        if (tick % HISTORY_SAVE_TICKS == 0 && !histories.isSaved()) {
+            fileWork.execute(histories::maybeSave);
         }
     }
 

@@ -46,7 +46,6 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
         waiting.close();
         try (state) {
             agreement.save(state.at().last());
-            group.history().save();
             if (!maybeSaveBindings()) {
                 return;
             }
@@ -71,10 +70,11 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
         }
     }
 
-    /* The log must keep their entries until the file has them. */
+    /* The log must keep the entries with the bindings and the history ID until the files have them. */
     private boolean maybeSaveBindings() {
         try {
             bindings.save();
+            group.history().save();
             return true;
         } catch (IOException failed) {
             notSaved(failed);

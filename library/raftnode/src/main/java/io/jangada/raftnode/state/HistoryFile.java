@@ -77,7 +77,7 @@ public final class HistoryFile {
         }
     }
 
-    boolean isSaved(long group) {
+    private boolean isSaved(long group) {
         return get(group).equals(Optional.ofNullable(saved.get(group)));
     }
 

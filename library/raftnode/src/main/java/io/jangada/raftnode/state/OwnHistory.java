@@ -198,11 +198,9 @@ public final class OwnHistory {
         file.save(group);
     }
 
-    /** Tries to store the ID before a snapshot replaces its entry. A failure must not hold up a snapshot that frees space. Blocks. */
-    public void save() {
-        if (!file.isSaved(group)) {
-            file.maybeSave();
-        }
+    /** Makes the ID durable, before a snapshot replaces its entry. Blocks if it is new. */
+    public void save() throws IOException {
+        file.save(group);
     }
 
     /** Forgets the ID, because a repair has emptied the log. The row on the disk does not fit an empty log. */

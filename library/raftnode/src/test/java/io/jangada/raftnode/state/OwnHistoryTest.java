@@ -80,7 +80,11 @@ class OwnHistoryTest {
             disk = new MemoryDisk();
             OwnHistory history = start(START, 3, EMPTY, FIRST);
             disk.crashAt(disk.operations() + step);
-            history.save();
+            try {
+                history.save();
+            } catch (IOException _) {
+                assertThat(disk.isCrashed()).isTrue();
+            }
             boolean isComplete = !disk.isCrashed();
             disk.crash();
             disk.restart(Tear.LOSE_ALL);
