@@ -23,7 +23,6 @@ record LateMounts(RepairCluster cluster, Reinstalls reinstalls) {
         cluster.bed.tell("hosts " + late.stream().map(host -> host.id).toList()
                 + " start without their volumes");
         for (RepairHost host : late) {
-            reinstalls.expectRestart(host);
             host.machine().crash();
             host.switchTo(host.emptyMachine());
             host.declareFutureGroups();

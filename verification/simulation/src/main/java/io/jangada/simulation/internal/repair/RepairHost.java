@@ -35,8 +35,6 @@ final class RepairHost {
     final long id;
     /** The hosts that certainly remember this one, and so would notice an empty disk. */
     final Set<Long> witnesses = new TreeSet<>();
-    /** The numbers of the groups that may stop here with a {@link LeftBehindException}, although the host is not damaged. */
-    final Set<Long> possibleStrays = new TreeSet<>();
     private final Testbed bed;
     private final SimCluster cluster;
     private final Links links;
@@ -195,7 +193,7 @@ final class RepairHost {
         String what = group + " has failed on " + machine() + ": " + cause;
         bed.tell(what);
         if (cause instanceof LeftBehindException) {
-            if (!isDamaged && !possibleStrays.contains(group.number)) {
+            if (!isDamaged) {
                 throw new BrokenPromise("no healthy member stops", what);
             }
         } else if (!isDamaged || !(cause instanceof IOException)) {

@@ -60,7 +60,7 @@ public final class SparseRun {
             begin();
             for (long step = 0; step < span.toSeconds() / SECONDS_PER_STEP; step++) {
                 chance.oneOf(steps).make();
-                settle();
+                checks.settle();
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -74,12 +74,7 @@ public final class SparseRun {
         }
         found();
         found();
-        settle();
-    }
-
-    private void settle() throws IOException {
         checks.settle();
-        reinstalls.settled();
     }
 
     /** Creates a group on the hosts with the fewest groups. */
@@ -96,7 +91,6 @@ public final class SparseRun {
             }
         }
         cluster.found(founders);
-        reinstalls.founded(cluster.groups().getLast());
     }
 
     /** Moves a member to a reinstalled host, or to any host. */
@@ -124,7 +118,6 @@ public final class SparseRun {
     private void move(RepairGroup group, RepairHost from, RepairHost to) throws IOException {
         Set<Long> members = new TreeSet<>(group.voters);
         members.add(to.id);
-        reinstalls.expectMeeting(group, members);
         members.remove(from.id);
         cluster.relocation(group).begin(members);
         if (chance.once(4)) {
@@ -142,7 +135,7 @@ public final class SparseRun {
                 return;
             }
             move(group, host, to.get());
-            settle();
+            checks.settle();
         }
         reinstalls.reinstall(host);
         Optional<RepairGroup> next = chance.shuffled(cluster.groups()).stream()
@@ -159,7 +152,6 @@ public final class SparseRun {
         if (chance.once(3)) {
             cluster.links.partition(host.id);
         } else {
-            reinstalls.expectRestart(host);
             host.machine().crash();
         }
         cluster.pass(chance.span(Duration.ZERO, OUTAGE_MAX));
