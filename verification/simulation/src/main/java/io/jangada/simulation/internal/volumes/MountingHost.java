@@ -138,13 +138,13 @@ final class MountingHost {
         if (keepsInterim) {
             machine.databases.merge(group.number, interim, Journal.Saved::newer);
         }
-        keepVolumes();
-        machine.follows(group.number);
+        keepVolumes(group);
     }
 
     /** Accepts the present volumes as the right ones. */
-    void keepVolumes() {
+    void keepVolumes(SimGroup group) {
         wrong.clear();
+        machine.follows(group.number);
     }
 
     private Machine copy() {

@@ -60,7 +60,7 @@ record VolumeChecks(SimCluster cluster, List<MountingHost> hosts) {
             cluster.members(group).forEach(SimMember::read);
             cluster.bed.time.runFor(REPORTED);
         }
-        hosts.forEach(MountingHost::keepVolumes);
+        hosts.forEach(host -> host.keepVolumes(group));
         cluster.bed.tell(group + " is whole");
     }
 

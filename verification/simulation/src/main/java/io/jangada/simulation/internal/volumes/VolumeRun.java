@@ -198,7 +198,9 @@ public final class VolumeRun {
                 : EnumSet.of(Volume.HOST, Volume.DATABASE), group);
         host.copyBackupOver(settings.storage().hasPosition() ? ALL : DIRECTORIES);
         endure(List.of(host), true);
-        remount(List.of(host));
+        if (hosts.size() > 1 || host.machine.member(group).isEmpty()) { // Otherwise only these files have the latest writes.
+            remount(List.of(host));
+        }
     }
 
     /**
