@@ -78,8 +78,8 @@ final class FileHome implements MemberHome {
         directory = config.dataDir().resolve("member");
         inquiry = new PeerInquiry(peerKeys, TcpLimits.DEFAULTS, workers.peerRuntime());
         EtcdImport.run(config);
-        StateRepair.requireVolumesOfNewMember(config);
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
+        StateRepair.requireVolumesOfNewMember(config);
         data = DataDirectory.open(config.dataDir(), new FirstStart(config, inquiry));
     }
 
