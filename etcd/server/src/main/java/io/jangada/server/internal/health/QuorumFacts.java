@@ -122,8 +122,9 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                             + " message about a wrong data directory. Do not delete any data directory."));
             case LOST_DATA -> Optional.of(Finding.warning(Check.VOTE,
                     name + " has lost data and does not vote until it has caught up",
-                    "The leader sends it the missing data automatically. Keep the other members running, and do"
-                            + " not delete their data directories."));
+                    "A leader repairs it automatically. Keep the other members running, and do not delete their"
+                            + " data directories. If they run and elect no leader, a volume may be missing: this"
+                            + " member's log names the directories. Mount the volume, and restart the member."));
             case STRAY -> Optional.of(Finding.problem(Check.VOTE,
                     name + " does not vote: its log may have diverged from its peers' logs. If so, either this member or"
                             + " its peers started with the wrong data directory",

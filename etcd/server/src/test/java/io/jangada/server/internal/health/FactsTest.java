@@ -204,6 +204,14 @@ class FactsTest {
     }
 
     @Test
+    void memberWithALossPointsToAMissingVolume() {
+        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, Vote.LOST_DATA, Split.NONE,
+                MissingFounders.NONE);
+
+        assertThat(advice()).contains("elect no leader, a volume may be missing");
+    }
+
+    @Test
     void bothSidesNameWhatKeepsARepairWaiting() {
         member.repair = new RepairFacts(true,
                 List.of(new Problem(GroupProblem.LOST_DATA, "lost"),
