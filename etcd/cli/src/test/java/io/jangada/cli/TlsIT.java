@@ -75,12 +75,12 @@ class TlsIT {
                                 "established TCP streaming connection with remote peer")));
         List<String> lines = cluster.members().stream().flatMap(member -> member.logged().lines())
                 .toList();
-        // If one end gives a connection up, the other end only sees that it is closed.
+        // If one end gives a connection up, the other end only sees that it is closed. The founders then hear of each other late.
         boolean hasGivenUp = lines.stream()
                 .anyMatch(line -> line.matches(".*(" + SLOW_PEER + ").*"));
         String excused = "disk is slow|took too long|state machine lags|" + SLOW_PEER
                 + (hasGivenUp
-                        ? "|not connected to a peer|rejected connection on peer endpoint"
+                        ? "|not connected to a peer|rejected connection on peer endpoint|/MissingFounders"
                         : "");
         assertThat(lines).filteredOn(line -> !line.startsWith("{\"level\":\"info\""))
                 .allMatch(line -> line.matches(".*(" + excused + ").*"));
