@@ -3,8 +3,10 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -29,18 +31,9 @@ class EarlyAnswerTest {
     @ParameterizedTest
     @ValueSource(longs = {2, 3})
     void majorityOutlastsAMemberWithAnotherHistory(long leader) throws IOException {
-        hosts.crash(3);
-        hosts.start(1, ThreeVoters.CONFIG);
-        hosts.start(2, ThreeVoters.CONFIG);
-        hosts.write(1, 1, "first history");
-        MemoryDisk volume = cluster.disk(1);
-        hosts.crash(2);
-        for (long id : List.of(1L, 2L, 3L)) {
-            hosts.wipe(id);
-        }
-        hosts.begin(1, 1, 2, 3);
-        hosts.lead(leader, 1);
-        hosts.write(leader, 1, "second history");
+        writeWithoutThird();
+        hosts.pause(); // The disk now records that the write is committed.
+        MemoryDisk volume = beginAgain(leader);
 
         restartWithLateReports(1, volume);
 
@@ -52,6 +45,54 @@ class EarlyAnswerTest {
         hosts.start(1, ThreeVoters.CONFIG);
         hosts.awaitVote(1, 1);
         hosts.awaitLines(1, 1, "second history");
+    }
+
+    /** A crash has erased the record of the commit. So the member looks like a deposed leader of the second history. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void repairSetsAsideAFirstWriteThatIsNotKnownToBeCommitted(long leader) throws IOException {
+        writeWithoutThird();
+        MemoryDisk volume = beginAgain(leader);
+
+        restartWithLateReports(1, volume);
+
+        hosts.awaitVote(1, 1);
+        hosts.awaitLines(1, 1, "second history");
+        List<SetAside.Folder> folders = SetAside.in(cluster.disk(1), Path.of("/member/snap"))
+                .list();
+        assertThat(folders).hasSize(1);
+        Path log = folders.getFirst().path().resolve("wal");
+        MemoryDisk copy = new MemoryDisk();
+        copy.createDirectories(log);
+        for (String name : cluster.disk(1).list(log)) {
+            copy.putBack(log.resolve(name), cluster.disk(1));
+        }
+        copy.rename(log, Path.of("/member/wal"));
+        Hosts reader = new Hosts(0);
+        reader.cluster.disks.put(1L, copy);
+        reader.open(1);
+        reader.start(1, ThreeVoters.CONFIG);
+        assertThat(reader.exportedLines(1, 1)).containsExactly("first history");
+    }
+
+    private void writeWithoutThird() throws IOException {
+        hosts.crash(3);
+        hosts.start(1, ThreeVoters.CONFIG);
+        hosts.start(2, ThreeVoters.CONFIG);
+        hosts.write(1, 1, "first history");
+    }
+
+    /** Returns the former disk of member 1. */
+    private MemoryDisk beginAgain(long leader) throws IOException {
+        MemoryDisk volume = cluster.disk(1);
+        hosts.crash(2);
+        for (long id : List.of(1L, 2L, 3L)) {
+            hosts.wipe(id);
+        }
+        hosts.begin(1, 1, 2, 3);
+        hosts.lead(leader, 1);
+        hosts.write(leader, 1, "second history");
+        return volume;
     }
 
     /** The wrong directories of the members 1 and 3 have met. With two groups, the hosts report in pages. */

@@ -9,6 +9,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
@@ -118,6 +119,66 @@ class HistoryIdTest {
         assertThat(id(1).number()).isNotEqualTo(drawn.number());
     }
 
+    /** The group has only one history, although the former leader has drawn another ID. */
+    @Test
+    void memberWithAnUncommittedIdIsRepaired() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        hosts.lead(1, 1);
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
+        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
+        hosts.pause();
+        MemoryDisk copy = cluster.disk(1).afterCrash();
+        hosts.write(2, 1, "first");
+        cluster.loses = _ -> false;
+        hosts.awaitLines(1, 1, "first");
+        hosts.pause();
+        hosts.crash(3);
+
+        try (LogLines log = new LogLines()) {
+            restartOn(1, copy);
+            cluster.loops.runFor(Cluster.LONG);
+            assertThat(hosts.node(1, 1).running().reported().votingRight().hasLoss()).isTrue();
+            assertThat(problems(1)).doesNotContain(GroupProblem.OTHER_HISTORY);
+            assertThat(problems(2)).doesNotContain(GroupProblem.OTHER_HISTORY);
+            hosts.open(3);
+            hosts.startStored(3);
+            hosts.awaitVote(1, 1);
+            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+        }
+
+        hosts.awaitLines(1, 1, "first");
+        assertOneId(1, 2, 3);
+    }
+
+    /** The former leader keeps its log, and returns without its snapshot directory. */
+    @Test
+    void memberWithAnUncommittedIdAndAMissingVolumeIsRepaired() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        hosts.lead(1, 1);
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
+        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
+        hosts.pause();
+        hosts.crash(1);
+        cluster.loses = _ -> false;
+        hosts.write(2, 1, "first");
+        Path snapshots = Path.of("/member/snap");
+        for (String name : cluster.disk(1).list(snapshots)) {
+            cluster.disk(1).vanish(snapshots.resolve(name));
+        }
+
+        try (LogLines log = new LogLines()) {
+            hosts.open(1);
+            hosts.startStored(1);
+            hosts.awaitVote(1, 1);
+            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+        }
+
+        hosts.awaitLines(1, 1, "first");
+        assertOneId(1, 2, 3);
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
+                .isPositive();
+    }
+
     @Test
     void groupThatIsFoundedBesideTheLastReleaseHasNoId() throws IOException {
         actAsLastRelease(3);
@@ -195,6 +256,71 @@ class HistoryIdTest {
         restartOn(3, volume);
         hosts.awaitVote(3, 1);
         assertThat(problems(1)).isEmpty();
+    }
+
+    /** All have begun again on empty directories, and then get their volumes back one by one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothSidesReportTwoHistoriesIfOneHasTheIdZero(boolean trueOneHasId) throws IOException {
+        foundWith(trueOneHasId, "true", 1, 2, 3);
+        write(1, 1); // The logs now record that the first write is committed.
+        List<MemoryDisk> volumes = replaceDisks(1, 2, 3);
+        foundWith(!trueOneHasId, "wrong", 1, 2, 3);
+
+        restartOn(1, volumes.get(0));
+        hosts.pause();
+        assertThat(otherHistories(1)).isEqualTo(Map.of(2L, id(2).number(), 3L, id(3).number()));
+        assertThat(otherHistories(2)).isEqualTo(Map.of(1L, id(1).number()));
+        assertThat(problems(3)).contains(GroupProblem.OTHER_HISTORY);
+
+        restartOn(2, volumes.get(1));
+        hosts.pause();
+        assertThat(otherHistories(1)).containsOnlyKeys(3L);
+        assertThat(otherHistories(3)).containsOnlyKeys(1L, 2L);
+
+        restartOn(3, volumes.get(2));
+        for (long member = 1; member <= 3; member++) {
+            hosts.awaitVote(member, 1);
+            hosts.awaitLines(member, 1, "true", "line 0");
+            assertThat(otherHistories(member)).isEmpty();
+        }
+    }
+
+    /** A rollback has removed the learner's ID, so no voter shares it. */
+    @Test
+    void learnerWithoutAnIdIsNoOtherHistory() throws IOException {
+        found("first", 1, 2);
+        write(1, 30);
+        hosts.start(3, Hosts.config(1, GroupStart.JOIN, 3));
+        hosts.done(hosts.node(1, 1).membership().addLearner(Hosts.member(3)));
+        hosts.pause();
+
+        try (LogLines log = new LogLines()) {
+            loseId(3);
+            for (int step = 0; step < 500; step++) {
+                cluster.loops.runFor(Duration.ofMillis(10));
+                assertThat(List.of(1L, 2L, 3L)).allMatch(one -> otherHistories(one).isEmpty());
+            }
+            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+        }
+    }
+
+    @Test
+    void rollingUpgradeShowsNoOtherHistory() throws IOException {
+        List<Long> members = List.of(1L, 2L, 3L);
+        members.forEach(this::actAsLastRelease);
+        found("first", 1, 2, 3);
+
+        try (LogLines log = new LogLines()) {
+            for (long member : members) {
+                restart(member);
+                cluster.peers(member).changesNote = note -> note;
+                hosts.awaitVote(member, 1);
+                write(member, 1);
+                assertThat(members).allMatch(one -> problems(one).isEmpty());
+            }
+            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+        }
     }
 
     @Test
@@ -349,17 +475,23 @@ class HistoryIdTest {
     /** Founds the group twice, and leaves the true one running. Returns the disks of the wrong one. */
     private List<MemoryDisk> foundAgain(long... members) throws IOException {
         found("wrong", members);
-        List<MemoryDisk> wrong = new ArrayList<>();
+        List<MemoryDisk> wrong = replaceDisks(members);
+        found("true", members);
+        return wrong;
+    }
+
+    /** Opens the hosts on empty disks. Returns the former ones. */
+    private List<MemoryDisk> replaceDisks(long... members) throws IOException {
+        List<MemoryDisk> former = new ArrayList<>();
         for (long member : members) {
-            wrong.add(cluster.disk(member));
+            former.add(cluster.disk(member));
             hosts.crash(member);
             cluster.disks.remove(member);
         }
         for (long member : members) {
             hosts.open(member);
         }
-        found("true", members);
-        return wrong;
+        return former;
     }
 
     private void write(long member, int count) {
@@ -428,6 +560,11 @@ class HistoryIdTest {
             assertThat(id(member).isSameAs(id(first))).as("%s and %s", id(member), id(first))
                     .isTrue();
         }
+    }
+
+    /** What the server's health report gets. */
+    private Map<Long, Long> otherHistories(long member) {
+        return GroupInternals.of(hosts.node(member, 1)).otherHistories();
     }
 
     private List<String> problems(long member) {

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
  * <li>If fewer have it, a repair would halt the group. The member follows the leader, and relies on the terms, as release 0.7.0 does.
  * <li>If none has it, the leader belongs to a second group, and the member ignores it.
  * </ul>
+ * If each of the two lacks a run that the other has recorded, they exchange no messages at all. Both then report two histories.
  *
  * <p>Belongs to the node loop; any thread may call the methods that only read.
  */
@@ -68,14 +69,7 @@ public final class OtherHistories {
     }
 
     boolean includes(GroupReport report) {
-        HistoryId own = counted(own(), right.hasLoss());
-        return own.contradicts(counted(report.history(), report.loss() != null))
-                && fence.isOwn(report.durable());
-    }
-
-    /* A member with a loss takes no entries, so it never learns of a commit that a crash has erased. Its entry may have been acknowledged. */
-    private static HistoryId counted(HistoryId id, boolean hasLoss) {
-        return hasLoss && id.number() != 0 ? new HistoryId(id.number(), true) : id;
+        return own().contradicts(report.history()) && fence.isOwn(report.durable());
     }
 
     /** Whether this member may take {@code sent} from a {@code leader} or a candidate. */
@@ -149,7 +143,7 @@ public final class OtherHistories {
 
     /** Handles a report of {@code peer} about the group. */
     void reportedBy(long peer) {
-        if (includes(peer)) {
+        if (includes(peer) || isDisputed(peer)) {
             maybeLog();
         }
         if (isOfFormerGroup(peer)) {
@@ -190,18 +184,27 @@ public final class OtherHistories {
     public SortedMap<Long, HistoryId> byPeer() {
         SortedMap<Long, HistoryId> others = new TreeMap<>();
         for (long peer : ledger.reporters(group.id())) {
-            if (peers.isConnected(peer) && (includes(peer) || isIgnoredLeader(peer))) {
+            if (peers.isConnected(peer)
+                    && (includes(peer) || isDisputed(peer) || isIgnoredLeader(peer))) {
                 others.put(peer, report(peer).history());
             }
         }
         return others;
     }
 
+    /* A rollback can remove an ID, but it removes no run from a directory. */
+    private boolean isDisputed(long peer) {
+        return isOnlyOneZero(peer) && fence.isOwn(report(peer).durable()) && ledger.isRefused(peer)
+                && witnesses.knowsMissingRun(peer);
+    }
+
+    /* After a loss, an uncommitted ID is no obstacle: the repair sets its entry aside. */
     private boolean isIgnoredLeader(long peer) {
         HistoryId theirs = report(peer).history();
         return peer == ignoredLeader
                 && (isApart(peer) || (!own().isCommitted() && own().number() != 0
-                        && theirs.isKnown() && theirs.number() != own().number()));
+                        && !right.hasLoss() && theirs.isKnown()
+                        && theirs.number() != own().number()));
     }
 
     /** Describes the problem for an operator; empty if there is none. */
