@@ -5,6 +5,7 @@ import static io.jangada.raftnode.GroupStart.NEW;
 import static io.jangada.raftnode.Hosts.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.wal.WalIdentity;
@@ -16,11 +17,16 @@ import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members whose volumes are missing, late, or from another start. */
@@ -205,6 +211,136 @@ class VolumesTest {
         assertThat(disk(3).list(Path.of("/member/wal"))).contains("mixed-volumes");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 3", "2, 25", "3, 3", "3, 25"})
+    void lateVolumeCuresTheGroupWhoseRepairHasNotBegun(int lateHosts, int writes)
+            throws IOException {
+        List<MemoryDisk> whole = repairOtherGroupsWithout(Volume.HOST, lateHosts, writes);
+
+        for (long id = 1; id <= lateHosts; id++) {
+            stop(id);
+            mount(id, Volume.HOST, whole.get((int) id - 1));
+            startInFleet(id);
+        }
+
+        hosts.write(1, 1, "w" + writes);
+        for (long id : ALL) {
+            hosts.awaitVote(id, 1);
+            hosts.awaitLines(id, 1, lines(writes + 1));
+            hosts.awaitVote(id, id + 1);
+            hosts.awaitLines(id, id + 1, "other");
+            assertThat(mismatch(disk(id))).isEmpty();
+        }
+    }
+
+    @Test
+    void crashWhileAHostTakesItsVolumeBackMixesNothing() throws IOException {
+        MemoryDisk whole = repairOtherGroupsWithout(Volume.HOST, 2, 3).getFirst();
+        MemoryDisk tied = stop(1);
+        for (long id = 2; id <= 5; id++) {
+            stop(id);
+        }
+        for (Tear tear : List.of(Tear.LOSE_ALL, Tear.KEEP_ALL)) {
+            boolean hasCrashed = true;
+            for (long operation = 1; hasCrashed; operation++) {
+                hosts.cluster.disks.put(1L, tied.copy());
+                mount(1, Volume.HOST, whole);
+                disk(1).crashAt(disk(1).operations() + operation);
+                try {
+                    hosts.cluster.result(hosts.open(1).closeAsync());
+                } catch (IOException _) {
+                    assertThat(disk(1).isCrashed()).isTrue();
+                }
+                hasCrashed = disk(1).isCrashed();
+                disk(1).restart(tear);
+                MemoryDisk crashed = disk(1).copy();
+
+                assertThat(loadedGroups()).containsExactly(1L);
+
+                hosts.cluster.disks.put(1L, crashed);
+                mount(1, Volume.HOST, tied);
+                assertThat(loadedGroups()).doesNotContain(1L);
+            }
+        }
+    }
+
+    @Test
+    void deletedMarkersLetAGroupReplayItsLogAfterAnotherGroupsRepair() throws IOException {
+        repairOtherGroupsWithout(Volume.HOST, 3, 3);
+
+        for (long id : ALL) {
+            stop(id);
+            deleteMarkers(id);
+            startInFleet(id);
+        }
+
+        hosts.write(1, 1, "w3");
+        hosts.awaitLines(1, 1, lines(4));
+    }
+
+    /* The hosts have voted with other logs, so the returning ones are outdated. */
+    @Test
+    void lateLogsCanBeRecoveredFromAfterAnotherGroupsRepair() throws IOException {
+        List<MemoryDisk> whole = repairOtherGroupsWithout(Volume.LOG, 3, 25);
+        for (long id : ALL) {
+            stop(id);
+            mount(id, Volume.LOG, whole.get((int) id - 1));
+            startInFleet(id);
+        }
+        hosts.cluster.loops.runFor(Duration.ofSeconds(30));
+        assertThatThrownBy(() -> plan(1)).hasMessageContaining("has a log that ends at");
+
+        for (long id : ALL) {
+            stop(id);
+            deleteMarkers(id);
+            startInFleet(id);
+        }
+
+        RecoveryPlan plan = plan(1);
+        hosts.stop(1, 1);
+        hosts.host(1).recover(plan);
+        hosts.start(1, config(1, NEW, ALL));
+        hosts.awaitLines(1, 1, lines(25));
+    }
+
+    @Test
+    void recoveryIsRefusedWhileMembersWithoutTheirVolumesHaveLaterEntries() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(3, 1, "early");
+        hosts.lead(1, 1);
+        stop(3);
+        hosts.write(1, 1, "late");
+        for (long id = 1; id <= 2; id++) {
+            stop(id);
+            mount(id, Volume.HOST, new MemoryDisk());
+        }
+        for (long id : ALL) {
+            start(id, ALL);
+        }
+
+        assertThatThrownBy(() -> plan(1)).hasMessageContaining("has a log that ends at");
+        assertThatThrownBy(() -> plan(3)).hasMessageContaining("members [1, 2] have later entries");
+
+        hosts.stop(1, 1);
+        hosts.stop(2, 1);
+        assertThat(plan(3).missing()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void unusedLogsWithoutLaterEntriesPreventNoRecovery() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(3, 1, "kept");
+        hosts.pause();
+        for (long id = 1; id <= 2; id++) {
+            stop(id);
+            mount(id, Volume.HOST, new MemoryDisk());
+        }
+        start(1, ALL);
+        start(2, ALL);
+
+        assertThat(plan(3).missing()).containsExactly(1L, 2L);
+    }
+
     @Test
     void newGroupOnAHostWithoutItsVolumeWaitsUntilItIsDeclaredNew() throws IOException {
         stop(1);
@@ -332,6 +468,60 @@ class VolumesTest {
         disk(1).faults(DiskFaults.NONE);
         start(1, 1);
         assertMarked(disk(1));
+    }
+
+    /**
+     * Hosts 1 to 3 have group 1, and each has one more group with hosts 4 and 5. After a power cut, the first {@code lateHosts} start
+     * without {@code volume}, and only those other groups can repair them. Returns the disks of hosts 1 to 3 from before.
+     */
+    private List<MemoryDisk> repairOtherGroupsWithout(Volume volume, int lateHosts, int writes)
+            throws IOException {
+        hosts.open(4);
+        hosts.open(5);
+        hosts.begin(1, ALL);
+        for (long id : ALL) {
+            hosts.begin(id + 1, id, 4, 5);
+            hosts.write(id, id + 1, "other");
+        }
+        for (String line : lines(writes)) {
+            hosts.write(1, 1, line);
+        }
+        hosts.pause();
+        LongStream.of(ALL).forEach(hosts::crash);
+        List<MemoryDisk> whole = List.of(disk(1).copy(), disk(2).copy(), disk(3).copy());
+        for (long id : ALL) {
+            if (id <= lateHosts) {
+                mount(id, volume, new MemoryDisk());
+            }
+            startInFleet(id);
+        }
+        for (long id : ALL) {
+            hosts.awaitVote(id, id + 1);
+        }
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+        return whole;
+    }
+
+    private void startInFleet(long id) throws IOException {
+        start(id, ALL);
+        hosts.start(id, config(id + 1, NEW, id, 4, 5));
+    }
+
+    /** The groups whose logs host 1 loads when it starts. */
+    private List<Long> loadedGroups() throws IOException {
+        startInFleet(1);
+        List<Long> loaded = Stream.of(1L, 2L)
+                .filter(group -> hosts.node(1, group).status().last().index() > 0).toList();
+        stop(1);
+        return loaded;
+    }
+
+    private static String[] lines(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "w" + i).toArray(String[]::new);
+    }
+
+    private RecoveryPlan plan(long id) {
+        return hosts.cluster.result(hosts.node(id, 1).planRecovery());
     }
 
     private void crashAtEachWriteOfAStart(MemoryDisk before, String... lines) throws IOException {

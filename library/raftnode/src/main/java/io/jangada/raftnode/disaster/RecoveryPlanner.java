@@ -46,6 +46,8 @@ public final class RecoveryPlanner {
     /** A member that has just started needs some time to find its peers, and to elect a leader with them. */
     private static final int WAIT_ELECTION_TIMEOUTS = 3;
     private static final long PAGE_BYTES = 1 << 20;
+    private static final String MISSING_FILES = "A volume or the state machine's files are missing; the host's log says"
+            + " which, and what to do. If you can put them back, the group may need no recovery";
 
     /**
      * See {@code RecoveryPlan}.
@@ -166,7 +168,8 @@ public final class RecoveryPlanner {
                             new Survivors.Log(end, Math.min(end.index(), in.int64()), in.flag(),
                                     in.hasMore()
                                             ? Optional.of(HistoryId.read(in))
-                                            : Optional.empty()));
+                                            : Optional.empty(),
+                                    in.hasMore() ? in.entryId() : EntryId.ZERO));
                 }
             }
         });
@@ -251,6 +254,10 @@ public final class RecoveryPlanner {
     private boolean maybeRefuseOwn(RaftStatus own) {
         if (group.status().isRemoved()) {
             refuse("the group has removed this member: plan the recovery on a current member");
+        } else if (own.applied() == 0 && survivor.unusedEnd().index() > 0) {
+            refuse("this member has a log that ends at " + survivor.unusedEnd()
+                    + ", but has no state that belongs to it. " + MISSING_FILES
+                    + ". Otherwise plan the recovery on a member that has the group's data");
         } else if (own.applied() == 0 || Generations.isEmptyStart(own.last())) {
             refuse("this member has no state: plan the recovery on a member that has the group's data");
         }
@@ -260,7 +267,7 @@ public final class RecoveryPlanner {
     private Survivors survivors(RaftStatus own, Survey survey) {
         return new Survivors(survey.logs(), own.memberId(),
                 new Survivors.Log(own.last(), own.commit(), survivor.hasLoss(),
-                        Optional.of(group.history().id())));
+                        Optional.of(group.history().id()), survivor.unusedEnd()));
     }
 
     private boolean maybeNameBetter(RaftStatus own, Survey survey) {
@@ -269,6 +276,9 @@ public final class RecoveryPlanner {
         boolean isDisputed = survey.logs().entrySet().stream()
                 .anyMatch(log -> data.ledger().isRefused(log.getKey())
                         && Generations.isPastStart(log.getValue().end()));
+        List<String> ahead = survey.logs().entrySet().stream()
+                .filter(log -> log.getValue().unusedEnd().compareTo(own.last()) > 0)
+                .map(log -> Long.toHexString(log.getKey())).toList();
         if (isDisputed || survivors.mayHaveTwoHistories()) {
             refuse("the surviving members may have two diverged histories, and either may be the correct one: "
                     + survivors
@@ -278,6 +288,11 @@ public final class RecoveryPlanner {
                     + " (declare-new). Keep both the volume and the directory that"
                     + " the host used instead. (2) In all other cases, check which members have your data. Then stop"
                     + " the group or the host on the other members, and plan again");
+        } else if (best == own.memberId() && !ahead.isEmpty()) {
+            refuse("this member's log ends at " + own.last() + ", but members " + ahead
+                    + " have later entries, which they cannot use without their states. "
+                    + MISSING_FILES + ". To give those entries up, stop the group on those members,"
+                    + " and plan again");
         } else if (best != own.memberId()) {
             String better = "member " + Long.toHexString(best) + ", whose log ends at "
                     + survivors.best().getValue().end() + "; this member's log ends at "

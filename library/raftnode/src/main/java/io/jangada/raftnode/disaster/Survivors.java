@@ -28,8 +28,10 @@ final class Survivors {
     /**
      * @param commit the highest index that the member knows to be committed
      * @param history empty if the member runs release 0.7.0
+     * @param unusedEnd see {@link OwnSurvivor#unusedEnd}
      */
-    record Log(EntryId end, long commit, boolean hasLoss, Optional<HistoryId> history) {
+    record Log(EntryId end, long commit, boolean hasLoss, Optional<HistoryId> history,
+            EntryId unusedEnd) {
         @Override
         public String toString() {
             return "ends at " + end + ", with commit index " + commit

@@ -48,6 +48,7 @@ import io.jangada.raftnode.proposals.OwnSession;
 import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
 import io.jangada.raftnode.protocol.internal.Generations;
+import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FounderCheck;
@@ -123,6 +124,8 @@ public final class RunningNode<R> {
     final GroupRepair repair;
     final DataReplacement replacement;
     private final ReportedGroup reported;
+    /** The end of the stored log, if this start has left it out. */
+    private final EntryId leftOut;
 
     final SessionProposals<R> sessions;
     final OwnSession ownSession;
@@ -186,6 +189,7 @@ public final class RunningNode<R> {
         AppliedState applied = loaded.applied();
         EntryId end = new EntryId(storage.durable().term(),
                 loaded.isMismatched() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
+        leftOut = loaded.isMismatched() ? LogMatching.last(host.writer.stored(id)) : EntryId.ZERO;
         if (bindings.keepsStrayMark(end)) {
             host.memberFile.add(id); // An earlier release may have ended the loss, and kept the entries.
         }
@@ -334,7 +338,7 @@ public final class RunningNode<R> {
 
     OwnSurvivor survivor() {
         return new OwnSurvivor(group, this::status, storage, reads, snapshots,
-                repair.votingRight());
+                repair.votingRight(), leftOut);
     }
 
     public GroupDetails details() {

@@ -47,7 +47,7 @@ public final class GroupsWithoutData {
     private void failIfNobodyHasData(ReportedGroup group) {
         boolean isHopeless = group.group().config().start() == GroupStart.NEW
                 && !group.status().isStopped() && group.status().leader() == 0
-                && group.storage().lastIndex() == 0
+                && group.storage().lastIndex() == 0 && !group.votingRight().keepsUnusedLog()
                 && group.members().stream().filter(id -> id != group.group().memberId())
                         .map(peer -> ledger.lastReport(peer, group.id()))
                         .allMatch(report -> report.loss() != null

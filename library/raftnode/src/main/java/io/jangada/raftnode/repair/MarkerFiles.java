@@ -66,7 +66,7 @@ public record MarkerFiles(Disk disk, Path directory) {
         disk.syncDirectory(empty);
     }
 
-    private List<String> names() throws IOException {
+    List<String> names() throws IOException {
         return disk.list(directory).stream().filter(MarkerFiles::isMarker).toList();
     }
 }

@@ -37,7 +37,7 @@ public final class MemberFile implements Losses {
     private final MemberRecord next;
     /** The callbacks that wait until {@link #next} is durable. */
     private final List<Runnable> waiting = new ArrayList<>();
-    /** The groups that have lost data, even if the record on the disk does not say so yet. */
+    /** The groups that have lost data, even if the record on the disk does not say so yet. Not those that only lack a volume. */
     private final Set<Long> lost = ConcurrentHashMap.newKeySet();
     private final Set<Long> recovered = ConcurrentHashMap.newKeySet();
     /** The changes that wait for the WAL loop. They share one write. */
@@ -66,7 +66,7 @@ public final class MemberFile implements Losses {
         next.addRun(next.nextNonce(nonce));
         file.write(next.encode());
         disk = new OnDisk(new MemberRecord(next.encode()), false);
-        lost.addAll(next.losses.keySet());
+        readLosses();
         mayBeProvisional = next.isProvisional;
     }
 
@@ -131,6 +131,18 @@ public final class MemberFile implements Losses {
             waiting.add(then);
         });
         walLoop.execute(this::applyChanges);
+    }
+
+    /** Like {@link #update}, while the host opens and no loop uses this object yet. Blocks until the change is durable. */
+    void updateAtOpen(Consumer<MemberRecord> change) throws IOException {
+        change.accept(next);
+        write();
+        readLosses();
+    }
+
+    private void readLosses() {
+        next.losses.keySet().stream().filter(group -> !next.awaited.containsKey(group))
+                .forEach(lost::add);
     }
 
     /** Runs {@code then} on the node loop once all earlier changes are durable. */
@@ -206,14 +218,14 @@ public final class MemberFile implements Losses {
     public void add(long group) {
         recovered.remove(group);
         lost.add(group);
-        update(record -> record.losses.putIfAbsent(group, false), () -> {});
+        update(record -> record.addLoss(group), () -> {});
     }
 
     @Override
     public void remove(long group, Runnable then) {
         recovered.add(group);
         lost.remove(group);
-        update(record -> record.losses.remove(group), then);
+        update(record -> record.removeLoss(group), then);
     }
 
     /**

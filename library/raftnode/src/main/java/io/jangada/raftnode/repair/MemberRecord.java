@@ -9,6 +9,7 @@ import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.WalIdentity;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ public final class MemberRecord {
      */
     private static final long PROVISIONAL = 0x9e37_79b9_7f4a_7c15L;
     private static final long HAS_VOTED = PROVISIONAL + 1;
+    /*
+     * A loss has a field in which the first releases wrote a random token, and later ones 0. It now holds this tag and the group's entry in
+     * awaited, or else 0. An earlier release sees an ordinary loss.
+     */
+    private static final int AWAITS = 0x7f4a_7c15;
 
     /** By group, the term and the commit index that a peer has reported, up to its {@code run}. */
     record Logs(Run run, Map<Long, EntryId> durable) {}
@@ -58,6 +64,8 @@ public final class MemberRecord {
     final Map<Long, Run> peers;
     /** The groups that have lost data, the oldest loss first, each with its {@link Report.Loss#wasVoter}. */
     final Map<Long, Boolean> losses;
+    /** The groups in {@link #losses} that only lack a volume, each with the {@linkplain Volumes#hash hash} of that volume's marker. */
+    final Map<Long, Integer> awaited = new HashMap<>();
     /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;
     /**
@@ -68,6 +76,8 @@ public final class MemberRecord {
     /** By peer, how far its logs were durable at the last save. */
     final Map<Long, Logs> logs;
 
+    private record StoredLoss(int tag, int marker, boolean wasVoter) {}
+
     /** Decodes a record; throws {@link MalformedFieldException} if {@link #encode} did not write {@code content}. */
     MemberRecord(Bytes content) {
         FieldReader in = new FieldReader(content);
@@ -75,7 +85,9 @@ public final class MemberRecord {
         runNumber = in.int64();
         nonces = in.list(RUNS_MAX, in::int64);
         peers = in.map(PEERS_MAX, () -> Run.read(in));
-        losses = new LinkedHashMap<>(in.map(LOSSES_MAX, () -> skipToken(in).flag()));
+        losses = new LinkedHashMap<>();
+        in.map(LOSSES_MAX, () -> new StoredLoss(in.int32(), in.int32(), in.flag()))
+                .forEach(this::putLoss);
         lostRuns = in.list(RUNS_MAX, () -> readLostRun(in));
         logs = in.map(PEERS_MAX, () -> new Logs(Run.read(in), in.map(LOGS_MAX, in::entryId)));
         if (in.hasMore()) {
@@ -85,10 +97,11 @@ public final class MemberRecord {
         }
     }
 
-    /* The format has room for a loss's token. Earlier versions wrote it. */
-    private static FieldReader skipToken(FieldReader in) {
-        in.int64();
-        return in;
+    private void putLoss(long group, StoredLoss loss) {
+        losses.put(group, loss.wasVoter());
+        if (loss.tag() == AWAITS) {
+            awaited.put(group, loss.marker());
+        }
     }
 
     /* After an earlier release, a directory with a loss is provisional until one of its groups shows the opposite. */
@@ -110,7 +123,10 @@ public final class MemberRecord {
         out.int64(identity.clusterId()).int64(identity.memberId()).int64(runNumber);
         out.list(nonces, out::int64);
         out.map(peers, run -> run.write(out));
-        out.map(Maps.first(losses, LOSSES_MAX), wasVoter -> out.int64(0).flag(wasVoter));
+        out.list(new TreeMap<>(Maps.first(losses, LOSSES_MAX)).entrySet(),
+                loss -> out.int64(loss.getKey())
+                        .int32(awaited.containsKey(loss.getKey()) ? AWAITS : 0)
+                        .int32(awaited.getOrDefault(loss.getKey(), 0)).flag(loss.getValue()));
         out.list(lostRuns, run -> run.write(out.int64(isProvisional ? PROVISIONAL : HAS_VOTED)));
         int logsPerPeer = LOGS_MAX / Math.clamp(logs.size(), 1, PEERS_MAX);
         out.map(Maps.first(logs, PEERS_MAX), peer -> {
@@ -173,8 +189,26 @@ public final class MemberRecord {
         add(nonces, nonce);
     }
 
-    void forget(long group) {
+    /** Records a loss that only a repair ends. */
+    void addLoss(long group) {
+        losses.putIfAbsent(group, false);
+        awaited.remove(group);
+    }
+
+    /** Records a loss that also ends when the volume with {@code marker} returns, unless the group has a loss already. */
+    void await(long group, int marker) {
+        if (losses.putIfAbsent(group, false) == null) {
+            awaited.put(group, marker);
+        }
+    }
+
+    void removeLoss(long group) {
         losses.remove(group);
+        awaited.remove(group);
+    }
+
+    void forget(long group) {
+        removeLoss(group);
         logs.values().forEach(peer -> peer.durable().remove(group));
     }
 

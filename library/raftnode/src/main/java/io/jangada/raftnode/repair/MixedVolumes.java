@@ -1,6 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toList;
+
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
@@ -8,7 +12,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -18,9 +24,13 @@ import java.util.function.Supplier;
  * loss in a log that has entries. Such a log is only {@linkplain #separates kept from the state}, and its member does not vote. If the right
  * volumes come back, the member is whole again.
  *
- * <p>That ends when the first repair begins to change files. The host then records a loss for each group, and {@linkplain #tie ties} the
- * directories with a new marker. A hidden volume that returns later is therefore foreign, whichever one it is. The other groups' logs still
- * do not belong to their states. The empty file {@code mixed-volumes} says so until the last loss is repaired.
+ * <p>When the first repair begins to change files, the host {@linkplain #tie ties} the directories with a new marker. It records a loss
+ * for each group first, because the other groups' logs still do not belong to their states. The empty file {@code mixed-volumes} says so
+ * until the last loss is repaired.
+ *
+ * <p>A group whose repair has not begun still has its log, and its state on the hidden volume. So its loss names the marker that it
+ * {@linkplain MemberRecord#awaited awaits}. If the states with that marker return, the host takes the marker back, and the group is whole
+ * again. The repaired groups then lack their volume in turn. Any other volume that returns is foreign.
  *
  * <p>Thread-safe: {@link #tie} takes a lock, and the other methods read volatile flags.
  */
@@ -50,6 +60,7 @@ public final class MixedVolumes {
         this.random = random;
         this.file = file;
         this.stored = stored;
+        maybeTakeBack();
         // The first start after an upgrade may lack the log's volume. Then the other directories stay unmarked, as that volume is.
         isMarkerDue = volumes.areUnmarked()
                 && new LossMark(volumes.disk(), volumes.walDirectory()).isSet()
@@ -63,16 +74,36 @@ public final class MixedVolumes {
                 why + ". This member does not vote until a leader has repaired it. If the other members cannot"
                         + " elect one, stop this member. " + Volumes.ADVICE));
         haveMixedLogs = haveMixedLogs(volumes);
-        if (haveMixedLogs && file.saved().losses.isEmpty()) {
+    }
+
+    /* Each step may be repeated after a crash. A loss ends only once all directories have the awaited marker, or none has any. */
+    private void maybeTakeBack() throws IOException {
+        boolean isOverridden = volumes.haveNoMarkerFile();
+        Optional<String> found = volumes.stateMarker();
+        List<Long> whole = file.saved().awaited.entrySet().stream()
+                .filter(loss -> isOverridden || found.map(Volumes::hash)
+                        .filter(loss.getValue()::equals).isPresent())
+                .map(Map.Entry::getKey).toList();
+        if (!whole.isEmpty() && !file.mayLackLosses()) {
+            if (found.isPresent() && volumes.mismatch().isPresent()) {
+                file.updateAtOpen(losses(logs()));
+                raiseFlag();
+                volumes.replaceMarker(found.get());
+            }
+            if (!file.mayLackLosses()) { // Only a full record tells of the losses that it has no room for.
+                file.updateAtOpen(record -> whole.forEach(record::removeLoss));
+            }
+        }
+        if (volumes.disk().exists(flag(volumes))
+                && (isOverridden || file.saved().losses.isEmpty())) {
             volumes.disk().delete(flag(volumes));
             volumes.disk().syncDirectory(volumes.walDirectory());
-            haveMixedLogs = false;
         }
     }
 
     /** Whether the log of a group with a loss may come from another volume than its state, although the markers match. Blocks. */
     public static boolean haveMixedLogs(Volumes volumes) throws IOException {
-        return volumes.disk().exists(flag(volumes));
+        return volumes.disk().exists(flag(volumes)) && !volumes.haveNoMarkerFile();
     }
 
     private static Path flag(Volumes volumes) {
@@ -86,7 +117,8 @@ public final class MixedVolumes {
 
     /** Whether {@code log} has entries that may not belong to the group's snapshots and state. Then neither may be loaded. */
     public boolean separates(StoredGroup log) {
-        return LossScope.hasEntries(log) && (differ || (haveMixedLogs && file.has(log.group())));
+        return LossScope.hasEntries(log) && (differ || file.saved().awaited.containsKey(log.group())
+                || (haveMixedLogs && file.has(log.group())));
     }
 
     /**
@@ -102,21 +134,42 @@ public final class MixedVolumes {
         if (!differ) {
             return;
         }
-        List<StoredGroup> logs = stored.get().stream().filter(log -> log.lastIndex() > 0).toList();
-        logs.forEach(log -> file.add(log.group()));
+        List<StoredGroup> logs = logs();
+        logs.stream().filter(log -> !LossScope.hasEntries(log))
+                .forEach(log -> file.add(log.group()));
+        file.update(losses(logs), () -> {});
         file.flush();
         if (!file.mayLackLosses()
                 && !logs.stream().allMatch(log -> file.saved().losses.containsKey(log.group()))) {
             throw new IOException("cannot record the loss of a volume in " + file.path()
                     + ": check the disk and its free space");
         }
-        Disk disk = volumes.disk();
-        if (logs.stream().anyMatch(LossScope::hasEntries) && !haveMixedLogs(volumes)) {
-            disk.create(flag(volumes)).close();
-        }
-        new LossMark(disk, volumes.walDirectory()).set(); // This makes both names durable.
+        raiseFlag();
         haveMixedLogs = haveMixedLogs(volumes);
         volumes.replaceMarker(random);
         differ = false;
+    }
+
+    private List<StoredGroup> logs() {
+        return stored.get().stream().filter(log -> log.lastIndex() > 0).toList();
+    }
+
+    /** The change that gives each of {@code logs} a loss. A log with entries awaits the states with its present marker. */
+    private Consumer<MemberRecord> losses(List<StoredGroup> logs) throws IOException {
+        int marker = volumes.logMarker().map(Volumes::hash).orElse(0);
+        Map<Boolean, List<Long>> byEntries = logs.stream().collect(
+                partitioningBy(LossScope::hasEntries, mapping(StoredGroup::group, toList())));
+        return record -> {
+            byEntries.getOrDefault(true, List.of()).forEach(group -> record.await(group, marker));
+            byEntries.getOrDefault(false, List.of()).forEach(record::addLoss);
+        };
+    }
+
+    private void raiseFlag() throws IOException {
+        Disk disk = volumes.disk();
+        if (logs().stream().anyMatch(LossScope::hasEntries) && !disk.exists(flag(volumes))) {
+            disk.create(flag(volumes)).close();
+        }
+        new LossMark(disk, volumes.walDirectory()).set(); // This makes both names durable.
     }
 }

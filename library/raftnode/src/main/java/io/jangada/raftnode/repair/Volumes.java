@@ -149,11 +149,49 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
 
     /** Gives all directories the marker {@code random}, in place of any other. */
     public void replaceMarker(long random) throws IOException {
-        String marker = HexFormat.of().toHexDigits(random);
+        replaceMarker(HexFormat.of().toHexDigits(random));
+    }
+
+    void replaceMarker(String marker) throws IOException {
         for (MarkerFiles one : all()) {
             one.prepare(marker);
         }
         commit(marker);
+    }
+
+    /** Whether not even a prepared marker is left. No crash does that to marked directories, so an operator has deleted the markers. */
+    boolean haveNoMarkerFile() throws IOException {
+        for (MarkerFiles one : all()) {
+            if (!one.names().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The marker of the log's directory; empty unless it has exactly one. */
+    Optional<String> logMarker() throws IOException {
+        return sharedBy(all().subList(0, 1));
+    }
+
+    /** The marker of all other directories; empty unless each has exactly that one. */
+    Optional<String> stateMarker() throws IOException {
+        return sharedBy(all().stream().skip(1).toList());
+    }
+
+    private static Optional<String> sharedBy(List<MarkerFiles> directories) throws IOException {
+        List<String> markers = directories.getFirst().committed();
+        for (MarkerFiles one : directories) {
+            if (markers.size() != 1 || !one.committed().equals(markers)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(markers.getFirst());
+    }
+
+    /** What the member's record has room for, in place of {@code marker}. */
+    static int hash(String marker) {
+        return Long.hashCode(HexFormat.fromHexDigitsToLong(marker));
     }
 
     private void commit(String marker) throws IOException {

@@ -187,6 +187,11 @@ public final class VotingRight {
         return isMismatched;
     }
 
+    /** Whether the disk has a log with entries that this start has not loaded. The right files may bring it back into use. */
+    public boolean keepsUnusedLog() {
+        return isMismatched && Generations.isPastStart(start.log());
+    }
+
     /** Whether this member has more than an empty group, if its log in memory ends at {@code last}. */
     public boolean hasData(EntryId last) {
         return isMismatched || (last.index() > 0 && !Generations.isEmptyStart(last));

@@ -20,6 +20,12 @@ public final class LogMatching {
         return isReplaced ? mark.index() : log.lastIndex();
     }
 
+    /** The entry at {@link #lastIndex}. */
+    public static EntryId last(StoredGroup log) throws IOException {
+        long index = lastIndex(log);
+        return new EntryId(term(log, index), index);
+    }
+
     /**
      * Throws if {@code log} has a different entry at the index of {@code applied}, or has committed an earlier entry in a later term. The
      * member must not combine that log with its state. It must not drop the log for a repair either, because nothing proves which of the
