@@ -18,6 +18,7 @@ import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -394,6 +395,31 @@ class VolumesTest {
         mount(1, Volume.LOG, whole);
         start(1, 1);
         hosts.awaitLines(1, 1, "early", "late");
+    }
+
+    @Test
+    void lateSnapshotsAtTheFirstStartAfterAnUpgradeAreNotForeign() throws IOException {
+        hosts.begin(1, ALL);
+        hosts.write(1, 1, "early");
+        List<MemoryDisk> whole = new ArrayList<>();
+        for (long id : ALL) {
+            stop(id);
+            deleteMarkers(id);
+            whole.add(disk(id).copy());
+            mount(id, Volume.HOST, new MemoryDisk());
+            start(id, ALL);
+        }
+        hosts.pause();
+
+        for (long id : ALL) {
+            stop(id);
+            mount(id, Volume.HOST, whole.get((int) id - 1));
+            start(id, ALL);
+        }
+
+        hosts.write(1, 1, "late");
+        hosts.awaitLines(1, 1, "early", "late");
+        assertMarked(stop(1));
     }
 
     @Test

@@ -61,10 +61,11 @@ public final class MixedVolumes {
         this.file = file;
         this.stored = stored;
         maybeTakeBack();
-        // The first start after an upgrade may lack the log's volume. Then the other directories stay unmarked, as that volume is.
+        // The first start after an upgrade may lack a volume. Then the other directories stay unmarked, as that volume is.
         isMarkerDue = volumes.areUnmarked()
-                && new LossMark(volumes.disk(), volumes.walDirectory()).isSet()
-                && stored.get().stream().noneMatch(LossScope::hasEntries);
+                && (stored.get().stream().anyMatch(LossScope::hasEntries)
+                        ? !volumes.haveHostFiles()
+                        : new LossMark(volumes.disk(), volumes.walDirectory()).isSet());
         if (!isMarkerDue) {
             volumes.maybeMark(random);
         }

@@ -86,7 +86,12 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     /** Whether the member has had a log. The marker follows the log, and so do the files that a release without markers leaves. */
     public boolean haveHadLog() throws IOException {
         return !areUnmarked() || disk.exists(walDirectory.resolve(MemberRecord.FILE))
-                || !disk.list(peersDirectory()).isEmpty()
+                || haveHostFiles();
+    }
+
+    /** Whether the volume of the snapshots shows that a group has run. */
+    boolean haveHostFiles() throws IOException {
+        return !disk.list(peersDirectory()).isEmpty()
                 || disk.list(snapshotDirectory).stream().anyMatch(name -> name.endsWith(".snap"));
     }
 
