@@ -36,7 +36,7 @@ public interface DirectoryState<R> {
      * wait meanwhile. After an exception, the host {@linkplain RaftObserver#snapshotFailed reports} it, keeps the log, and retries.
      *
      * <p>If {@link #hasData} does not return false, the host may call this before any {@link #load}: a repair keeps a copy of the data that
-     * it replaces, and waits while this call fails.
+     * it replaces, and waits while this call fails, or {@linkplain #maySaveNothing writes nothing}.
      *
      * <p><b>All files must be complete when you return</b>; otherwise implement {@link #saveAsync}. The host refuses a save that it sees
      * grow afterwards, and one that has {@linkplain #maySaveNothing written nothing}.
@@ -102,7 +102,8 @@ public interface DirectoryState<R> {
 
     /**
      * Whether the state has data that outlasts the process, and that {@link #load} would destroy. Return false if the state is only in
-     * memory. <b>A new group needs this method:</b> a host without a log cannot tell a first start from the loss of its directory.
+     * memory. <b>A new group and a repair need this method:</b> a host without a log cannot tell a first start from the loss of its
+     * directory.
      *
      * <p>The host asks at the start of a group that has no log or no entries yet, before any {@code load}. If the result is true, it leaves
      * your data alone: the member waits for a leader, and an only voter refuses to start. It does the same by default, unless you have just

@@ -12,6 +12,7 @@ import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A repair continues nothing: the member keeps its data until its demotion, sets it aside, and takes the leader's state. */
@@ -225,16 +228,98 @@ class RepairTest {
     }
 
     @Test
-    void wipedDirectoryStateNeedNotTellOfItsData() throws IOException {
+    void wipedDirectoryStateWaitsUntilItTellsOfItsData() throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);
         Peer three = group.peer(3);
         three.stop();
         three.wipe();
         three.file.tellsOfData = false;
         three.start();
+        group.pass(30);
 
+        assertThat(three.problems(GroupProblem.SAVE_FAILED))
+                .contains("Implement hasData in " + LineFile.class.getName());
+        three.file.tellsOfData = true;
         group.awaitRepair(three, LIVE);
         assertThat(three.folders()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void initialStateThatTheGroupHasTooIsNotSetAside(Kind kind) throws IOException {
+        Group group = new Group(kind).createAfterALoss("first");
+        Peer three = group.peer(3);
+        group.awaitRepair(three, concat(List.of("first"), LIVE));
+        assertThat(three.folders()).isEmpty();
+
+        three.restart();
+        group.awaitRepair(three, concat(List.of("first"), LIVE));
+        assertThat(three.folders()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anotherInitialStateIsSetAside(Kind kind) throws IOException {
+        Group group = new Group(kind).createAfterALoss("other");
+        Peer three = group.peer(3);
+        group.cluster.await(() -> three.node().status().votes(), "the repair");
+
+        assertThat(three.lines.get()).isEqualTo(concat(List.of("first"), LIVE));
+        assertThat(three.linesIn(three.folders().getFirst())).containsExactly("other");
+    }
+
+    enum ClosedSave {
+        THROWS, FAILS_LATER, WRITES_NOTHING
+    }
+
+    @ParameterizedTest
+    @CsvSource({"THROWS, true", "THROWS, false", "FAILS_LATER, true", "FAILS_LATER, false",
+            "WRITES_NOTHING, true", "WRITES_NOTHING, false"})
+    void databaseBesideAnEmptyHostStaysUntilItIsSaved(ClosedSave save, boolean tellsOfData)
+            throws IOException {
+        Group group = new Group(Kind.DIRECTORY).install(LIVE);
+        Peer three = group.peer(3);
+        three.stop();
+        three.wipe();
+        Files.write(three.file.file, TRIAL);
+        three.file.tellsOfData = tellsOfData;
+        switch (save) {
+            case THROWS -> three.file.afterSave = _ -> {
+                throw new IOException("closed");
+            };
+            case FAILS_LATER ->
+                three.file.saved = CompletableFuture.failedFuture(new IOException("closed"));
+            case WRITES_NOTHING ->
+                three.file.afterSave = directory -> Files.delete(directory.resolve(LineFile.NAME));
+        }
+        three.start();
+        group.pass(30);
+
+        assertThat(three.lines.get()).isEqualTo(TRIAL);
+        assertThat(three.problems(GroupProblem.SAVE_FAILED)).contains("DirectoryState.hasData",
+                "make save work before a load");
+
+        three.file.afterSave = _ -> {};
+        three.file.saved = CompletableFuture.completedFuture(null);
+        group.awaitRepair(three, LIVE);
+        assertThat(three.linesIn(three.folders().getFirst())).isEqualTo(TRIAL);
+    }
+
+    @Test
+    void blankSaveCountsOnceTheStateConsents() throws IOException {
+        Group group = new Group(Kind.DIRECTORY).install(LIVE);
+        Peer three = group.peer(3);
+        three.stop();
+        three.wipe();
+        Files.createFile(three.file.file);
+        three.file.countsEmptyFile = true;
+        three.file.skipsEmptyFile = true;
+        three.start();
+        group.pass(30);
+
+        assertThat(three.problems(GroupProblem.SAVE_FAILED)).contains("maySaveNothing");
+        three.file.maySaveNothing = true;
+        group.awaitRepair(three, LIVE);
     }
 
     @ParameterizedTest
@@ -329,6 +414,41 @@ class RepairTest {
             write(1, LIVE);
             peer(3).start();
             return this;
+        }
+
+        /** Members 1 and 2 begin with the line "first". Member 3, whose host has lost data before, begins with {@code third}. */
+        Group createAfterALoss(String third) throws IOException {
+            peer(3).open();
+            peer(3).stop();
+            peer(3).disk().create(WAL.resolve("lost-data")).close();
+            for (Peer peer : peers) {
+                RaftHost host = peer.open();
+                host.create(cluster.config(host, 1, NEW), 0,
+                        firstState(peer.id == 3 ? third : "first"));
+                peer.startGroup(NEW);
+            }
+            write(1, LIVE);
+            return this;
+        }
+
+        private StateWriter firstState(String line) throws IOException {
+            if (kind == Kind.DIRECTORY) {
+                Path files = Files.createTempDirectory(home, "first");
+                new LineFile(Files.writeString(files.resolve("lines"), line + "\n"))
+                        .link(files.resolve("save"));
+                return DirectoryStateMachine.firstState(files.resolve("save"));
+            }
+            if (kind != Kind.MEMORY) {
+                var journal = new DiskJournal(new MemoryDisk());
+                journal.lines.add(line);
+                return journal.snapshot();
+            }
+            return out -> {
+                var data = new DataOutputStream(out);
+                data.writeInt(1);
+                data.writeUTF(line);
+                data.flush();
+            };
         }
 
         void startAll() throws IOException {

@@ -74,11 +74,20 @@ public final class FirstStates implements GroupPart {
         differing.retainAll(group.members());
         for (long peer : group.members()) {
             if (peer != group.memberId() && !cleared.contains(peer)) {
-                open.put(peer, questions.ask(peer,
-                        number -> new PeerMessage.ChecksumWanted(number, group.id(), INDEX, 1),
-                        INTERVAL));
+                open.put(peer, ask(peer));
             }
         }
+    }
+
+    private CompletableFuture<AskResult> ask(long peer) {
+        return questions.ask(peer,
+                number -> new PeerMessage.ChecksumWanted(number, group.id(), INDEX, 1), INTERVAL);
+    }
+
+    /** Asks whether {@code peer} has got the same bytes as this member. Without a response within 5 s, the result is false. */
+    public CompletableFuture<Boolean> isSharedBy(long peer) {
+        return ask(peer).thenApply(
+                result -> result instanceof AskResult.Answered(Bytes answer) && answer.equals(own));
     }
 
     private void compare(long peer, Bytes answer) {

@@ -2,15 +2,18 @@
 package io.jangada.raftnode.host;
 
 import io.jangada.raft.BasicStatus;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
+import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.loops.WorkCount;
 import io.jangada.raftnode.protocol.internal.Binding;
+import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MixedVolumes;
@@ -30,6 +33,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +55,11 @@ final class DataReplacement implements GroupPart {
      * Where the old data goes.
      *
      * @param hasStoredState whether the state machine has a state in its own storage, which only a new snapshot can copy
+     * @param firstStates empty unless the application has given this member an initial state
      * @param tasks those for which a closing host waits
      */
-    record Files(OldData data, BooleanSupplier hasStoredState, MixedVolumes volumes,
-            MemberFile record, WorkCount tasks) {}
+    record Files(OldData data, BooleanSupplier hasStoredState, Optional<FirstStates> firstStates,
+            MixedVolumes volumes, MemberFile record, WorkCount tasks) {}
 
     private enum Work {
         WAITING, COPYING, COPIED, CLEARING, DONE
@@ -69,6 +74,8 @@ final class DataReplacement implements GroupPart {
     private final Files files;
     private Work work = Work.DONE;
     private Binding demotion = Binding.NONE;
+    /** Whether the group has begun with the same initial state as this member. */
+    private CompletableFuture<Boolean> isFirstStateShared = CompletableFuture.completedFuture(false);
     /** When the next attempt is due, or when the snapshot is late. */
     private long dueNanos;
     /** Written by the node loop, read by any thread. */
@@ -91,6 +98,8 @@ final class DataReplacement implements GroupPart {
                 "the member''s repair begins, and replaces its data group={0,number,#} demotion={1} peer={2}",
                 group.id(), committed.at(), Long.toHexString(peer));
         demotion = committed;
+        files.firstStates().filter(_ -> hasOnlyFirstState())
+                .ifPresent(first -> isFirstStateShared = first.isSharedBy(peer));
         work = Work.WAITING;
         dueNanos = group.nanos();
         advance();
@@ -108,15 +117,22 @@ final class DataReplacement implements GroupPart {
 
     private void advance() {
         if (work == Work.WAITING && group.nanos() - dueNanos >= 0 && isAtRest()
-                && !files.data().isHeld()) {
+                && !files.data().isHeld() && isFirstStateShared.isDone()) {
             work = Work.COPYING;
             snapshots.clear();
-            beginCopy(repair.votingRight().hasData(group.core().basicStatus().last()));
+            beginCopy(repair.votingRight().hasData(group.core().basicStatus().last())
+                    && !(hasOnlyFirstState() && isFirstStateShared.join()));
         } else if (work == Work.COPIED && isAtRest()) {
             work = Work.CLEARING;
             repair.bindings().keepOnly(group.memberId(), demotion);
             repair.effects().accept(new GroupEffect.ClearLog());
         }
+    }
+
+    private boolean hasOnlyFirstState() {
+        EntryId last = group.core().basicStatus().last();
+        return !repair.votingRight().isMismatched()
+                && last.equals(Generations.stateStart(Generations.of(last.term())));
     }
 
     /* The member has taken no message since its loss, but the earlier ones may still be at work. */

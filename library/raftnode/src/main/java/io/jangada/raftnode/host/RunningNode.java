@@ -236,10 +236,12 @@ public final class RunningNode<R> {
                 host.settings.wal(), working, group::isStopped);
         boolean hasOwnStorage = guarded.isPersistent() && working == null;
         boolean hasUnusedState = check.hasUnusedState();
+        firstStates = firstChecksum.stream()
+                .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
         replacement = new DataReplacement(repair, log, snapshots, applier, applyLoop,
                 new DataReplacement.Files(oldData,
                         () -> hasOwnStorage && (applier.index() > 0 || hasUnusedState),
-                        host.volumes, host.memberFile, host.fileTasks));
+                        firstStates, host.volumes, host.memberFile, host.fileTasks));
         membership = new MembershipCalls(group, loop, effects, host.peers, host.questions,
                 reads::readIndex, snapshots::obstacleToSending);
         leadership = new Leadership(group, loop, effects, sleep);
@@ -254,8 +256,6 @@ public final class RunningNode<R> {
         comparisons = new Comparisons(group, loop, effects, host.questions,
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
-        firstStates = firstChecksum.stream()
-                .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
         diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
                 reported.firstEntries(), host.peers);
         commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);

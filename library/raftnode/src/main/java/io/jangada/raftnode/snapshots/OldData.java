@@ -57,7 +57,7 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
      * Returns the new folder; empty if the member has nothing to keep. No snapshot may be in progress. With a {@code DirectoryState}, only
      * the state machine's thread may call this. Blocks.
      *
-     * @param hasData false if the log and the snapshots are those of an empty group
+     * @param hasData false if the log and the snapshots are those of an empty group, or have only an initial state that a peer got too
      * @param state null unless the state machine has its own storage, with data
      * @throws DiskFullException if the copies would not leave room for the log of the other groups
      */
@@ -69,7 +69,8 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
         FileSets.deleteOrLog(disk(), draft); // Left by a crash.
         boolean hasCopies;
         try {
-            hasCopies = copyTo(draft, hasData, state);
+            // A save may have no files, and a disk in memory has no empty directories.
+            hasCopies = copyTo(draft, hasData, state) && !disk().listDirectories(draft).isEmpty();
             if (hasCopies) {
                 disk().rename(draft, folder.path());
                 disk().syncDirectory(aside.directory());
@@ -90,8 +91,8 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
         if (state != null) {
             copyState(state, draft.resolve("snap"));
         }
-        boolean hasFiles = working != null && working.maybeSaveUnloaded(
-                hasLog || working.saves().exist(), save -> copySave(save, draft));
+        boolean hasFiles = working != null
+                && working.maybeSaveUnloaded(save -> copySave(save, draft));
         return hasLog || state != null || hasFiles;
     }
 

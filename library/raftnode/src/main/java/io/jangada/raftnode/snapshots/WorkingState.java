@@ -11,6 +11,7 @@ import io.jangada.raftnode.status.internal.DirectoryProbe;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ public final class WorkingState<R> {
         mayLoad = false;
         hold = null;
         isLoaded = false;
+        blankNames = Set.of();
     }
 
     public Saves saves() {
@@ -253,37 +255,42 @@ public final class WorkingState<R> {
     }
 
     /**
-     * Gives {@code keeper} a save of the application's data, if this start has not loaded it. Returns false if there is none to keep.
-     *
-     * @param hasRun whether the host has any file of the group. Otherwise a state that can neither tell of its data nor save it is like
-     *     that of a new member
+     * Gives {@code keeper} a save of the application's data, unless this start has loaded that data, or the application says that it has
+     * none. Returns whether it did. A failed save, or a blank one without consent, does not show that there is no data, so it throws.
      */
-    boolean maybeSaveUnloaded(boolean hasRun, Saves.Loader keeper) throws IOException {
+    boolean maybeSaveUnloaded(Saves.Loader keeper) throws IOException {
         Data data = isLoaded ? Data.NONE : data();
         if (data == Data.NONE) {
             return false;
         }
-        SaveCall call;
+        SaveCall call = null;
         try {
-            call = callSave(newScratch());
-        } catch (IOException failed) {
-            if (data == Data.UNKNOWN && !hasRun && !(failed instanceof DiskFullException)) {
-                return false;
+            FileTree save;
+            try {
+                call = callSave(newScratch());
+                save = call.await();
+            } catch (DiskFullException | InterruptedIOException notOwn) {
+                throw notOwn;
+            } catch (IOException failed) {
+                throw new IOException(failed.getMessage() + ". " + explainEarlySave(data), failed);
             }
-            throw new IOException(failed.getMessage()
-                    + ". The host has called it before any load, because DirectoryState.hasData "
-                    + (data == Data.SOME ? "returns true" : "is not implemented"), failed);
-        }
-        try {
-            if (call.awaitEnd().isEmpty() && call.isBlank()) {
-                return false;
-            }
-            keeper.load(call.await().withChecksums(saves()::isClosed));
+            keeper.load(save.withChecksums(saves()::isClosed));
             call.checkComplete();
             return true;
         } finally {
-            call.delete();
+            if (call != null) {
+                call.delete();
+            }
         }
+    }
+
+    private String explainEarlySave(Data data) {
+        return "The host has called save before any load, because DirectoryState.hasData "
+                + (data == Data.SOME
+                        ? "returns true. To keep a copy of that data,"
+                        : "is not implemented. Implement hasData in " + state.getClass().getName()
+                                + ", and return false if the state has no files. If it has some,")
+                + " make save work before a load, or move the state's own files away";
     }
 
     /** Deletes {@code scratch} if the call fails. */
