@@ -274,7 +274,7 @@ class RepairTest {
 
     @ParameterizedTest
     @CsvSource({"THROWS, true", "THROWS, false", "FAILS_LATER, true", "FAILS_LATER, false",
-            "WRITES_NOTHING, true", "WRITES_NOTHING, false"})
+        "WRITES_NOTHING, true", "WRITES_NOTHING, false"})
     void databaseBesideAnEmptyHostStaysUntilItIsSaved(ClosedSave save, boolean tellsOfData)
             throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);

@@ -75,7 +75,8 @@ final class DataReplacement implements GroupPart {
     private Work work = Work.DONE;
     private Binding demotion = Binding.NONE;
     /** Whether the group has begun with the same initial state as this member. */
-    private CompletableFuture<Boolean> isFirstStateShared = CompletableFuture.completedFuture(false);
+    private CompletableFuture<Boolean> isFirstStateShared = CompletableFuture
+            .completedFuture(false);
     /** When the next attempt is due, or when the snapshot is late. */
     private long dueNanos;
     /** Written by the node loop, read by any thread. */
