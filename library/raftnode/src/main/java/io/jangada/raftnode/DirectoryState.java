@@ -36,7 +36,7 @@ public interface DirectoryState<R> {
      * wait meanwhile. After an exception, the host {@linkplain RaftObserver#snapshotFailed reports} it, keeps the log, and retries.
      *
      * <p>If {@link #hasData} does not return false, the host may call this before any {@link #load}: a repair keeps a copy of the data that
-     * it replaces, and waits while this call fails, or {@linkplain #maySaveNothing writes nothing}.
+     * it replaces, and waits while this call fails, or writes nothing, whatever {@link #maySaveNothing} returns.
      *
      * <p><b>All files must be complete when you return</b>; otherwise implement {@link #saveAsync}. The host refuses a save that it sees
      * grow afterwards, and one that has {@linkplain #maySaveNothing written nothing}.

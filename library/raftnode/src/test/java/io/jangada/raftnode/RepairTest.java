@@ -306,7 +306,7 @@ class RepairTest {
     }
 
     @Test
-    void blankSaveCountsOnceTheStateConsents() throws IOException {
+    void blankSaveIsNoCopyEvenIfTheStateMaySaveNothing() throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);
         Peer three = group.peer(3);
         three.stop();
@@ -314,11 +314,15 @@ class RepairTest {
         Files.createFile(three.file.file);
         three.file.countsEmptyFile = true;
         three.file.skipsEmptyFile = true;
+        three.file.maySaveNothing = true;
         three.start();
         group.pass(30);
 
-        assertThat(three.problems(GroupProblem.SAVE_FAILED)).contains("maySaveNothing");
-        three.file.maySaveNothing = true;
+        assertThat(three.problems(GroupProblem.SAVE_FAILED))
+                .contains("has written nothing", "move the state's own files away")
+                .doesNotContain("maySaveNothing");
+        assertThat(three.file.file).isEmptyFile();
+        Files.delete(three.file.file);
         group.awaitRepair(three, LIVE);
     }
 

@@ -119,6 +119,11 @@ final class SaveCall {
         return isRedundant;
     }
 
+    /** Whether the application's directory has no bytes now. */
+    boolean isBlank() throws IOException {
+        return Listing.of(directory).isBlank();
+    }
+
     Future<?> end() {
         return end;
     }

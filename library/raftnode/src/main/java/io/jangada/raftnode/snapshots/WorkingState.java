@@ -256,7 +256,7 @@ public final class WorkingState<R> {
 
     /**
      * Gives {@code keeper} a save of the application's data, unless this start has loaded that data, or the application says that it has
-     * none. Returns whether it did. A failed save, or a blank one without consent, does not show that there is no data, so it throws.
+     * none. Returns whether it did. A failed or blank save does not show that there is no data, so it throws.
      */
     boolean maybeSaveUnloaded(Saves.Loader keeper) throws IOException {
         Data data = isLoaded ? Data.NONE : data();
@@ -268,6 +268,9 @@ public final class WorkingState<R> {
             FileTree save;
             try {
                 call = callSave(newScratch());
+                if (call.awaitEnd().isEmpty() && call.isBlank()) { // A database that is not open may consent to that.
+                    throw new IOException("the state machine's save() has written nothing");
+                }
                 save = call.await();
             } catch (DiskFullException | InterruptedIOException notOwn) {
                 throw notOwn;
