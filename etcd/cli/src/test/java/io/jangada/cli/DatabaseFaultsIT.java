@@ -35,10 +35,10 @@ class DatabaseFaultsIT {
     private static final int SAMPLES = 3;
     private static final Path OF_ETCD = Path.of("../server/src/test/resources/etcd/restored.zip");
     private static final String CALLS = "write,fallocate,ftruncate,fsync,fdatasync,rename,renameat";
-    /** A line of strace about the database's directory, or one of RocksDB's files in it. */
+    /** A line of strace about the database's directory, or one of RocksDB's files in it. The marker's name differs in each restore. */
     private static final Pattern TRACED = Pattern
             .compile(
-                    "\\d+ +(\\w+)\\([^/]*/[^<>\"]*/member\\.restoring/member/(db(/[A-Z\\d][^<>\"]*)?)[>\"].*");
+                    "\\d+ +(\\w+)\\([^/]*/[^<>\"]*/member\\.restoring/member/(db(/(?!\\w+\\.marker)[A-Z\\d][^<>\"]*)?)[>\"].*");
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
