@@ -20,7 +20,6 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
@@ -352,7 +351,7 @@ public final class ServerMetrics {
         if (!hasProcessMetrics) {
             // Only registered at the first request, since this takes longer than the rest of a start.
             hasProcessMetrics = true;
-            JvmMetrics.builder().register(registry);
+            RuntimeMetrics.register(registry);
             ProcessMetrics.register(registry);
         }
         grpc.begin(services.getAndSet(List.of()).stream().flatMap(
