@@ -281,7 +281,8 @@ public final class GroupLoader {
             return false;
         }
         if (held.index() > lastIndex) {
-            return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState());
+            return OnlyVoter.isByConfig(config) && OnlyVoter.is(on.memberId(), held.confState())
+                    && !on.hadOthers().test(config.group());
         }
         return (OnlyVoter.isByConfig(config) && !showsOthers(on))
                 || OnlyVoter.isByLog(on.memberId(), stored);
