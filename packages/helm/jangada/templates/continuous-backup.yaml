@@ -29,7 +29,11 @@ spec:
       {{- include "jangada.pod" . | nindent 6 }}
       containers:
         - name: backup
+          {{- if $backup.claimName }}
+          command: [bash, -c, 'mkdir -p -m 700 "$1" && exec jangada backup run "$@"', backup]
+          {{- else }}
           command: [/usr/local/bin/jangada, backup, run]
+          {{- end }}
           args:
             - {{ $backup.s3Url | default (print "/backups/" .Release.Name) | quote }}
             - --metrics-address=0.0.0.0:{{ .Values.ports.metrics }}

@@ -24,6 +24,7 @@ class DebianIT {
             dpkg --path-include='*' --install "$1"
             if command -v systemd-analyze; then test -z "$(systemd-analyze verify $unit 2>&1 | grep jangada | tee /dev/stderr)"; fi
             jangada version
+            test "$(stat -c '%U %a' /var/backups/jangada)" = 'jangada 700'
             zcat /usr/share/doc/jangada/changelog.gz | grep -F "($(dpkg-deb --field "$1" Version))"
             echo ETCD_NAME=edited >>"$(setting EnvironmentFile)"
             set -a; . "$(setting EnvironmentFile)"; set +a
@@ -33,7 +34,7 @@ class DebianIT {
             test "$(ls /usr/lib/jangada/copies | wc -l)" = 1
             dpkg --purge jangada
             test ! -e /usr/lib/jangada -a ! -L /usr/bin/jangada -a ! -e /etc/default/jangada
-            test ! -e /etc/default/jangada-backup -a ! -e /var/cache/jangada-backup
+            test ! -e /etc/default/jangada-backup -a ! -e /var/cache/jangada-backup -a ! -e /var/backups/jangada
             stat -c 'kept: %n %U %a' /var/lib/jangada /var/lib/jangada/member '/opt/my backups'/chain-*
             """;
     /** The same for the backup's unit. It takes the endpoint, and the URL for metrics. */

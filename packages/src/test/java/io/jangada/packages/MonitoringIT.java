@@ -91,7 +91,8 @@ class MonitoringIT {
         try (Member member = start(folder, 0, url, peers);
                 Member peer = start(folder, 1, Member.freeUrl(), peers);
                 Member backup = new Member(
-                        List.of(Built.JANGADA, "backup", "run", folder.resolve("backup").toString(),
+                        List.of(Built.JANGADA, "backup", "run",
+                                Files.createDirectory(folder.resolve("backup")).toString(),
                                 "--endpoints=" + url,
                                 "--metrics-address=" + backupUrl.replace("http://", "")),
                         Map.of("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1"),

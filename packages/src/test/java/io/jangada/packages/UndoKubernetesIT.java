@@ -38,7 +38,7 @@ class UndoKubernetesIT {
 
     @Test
     void kubectlShowsTheDeletedObjectsAgain(@TempDir Path folder) throws Exception {
-        Path dest = folder.resolve("backups");
+        Path dest = Files.createDirectory(folder.resolve("backups"));
         try (ControlPlane plane = new ControlPlane(folder);
                 LoggedProcess backup = new LoggedProcess(folder.resolve("backup.log"))) {
             plane.startWithoutControllers();

@@ -9,6 +9,7 @@ import io.jangada.harness.MemberUrls;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class BackedUpCluster implements AutoCloseable {
 
     BackedUpCluster(Path folder, int size) throws IOException {
         this.folder = folder;
+        Files.createDirectory(folder.resolve("dest"));
         TestAuthority authority = new TestAuthority(folder, "site");
         PeerTls root = authority.mutual("root", "127.0.0.1");
         transport = Transport.mutual(authority.mutual("member", "127.0.0.1"), root);

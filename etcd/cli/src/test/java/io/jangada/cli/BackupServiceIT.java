@@ -13,6 +13,7 @@ import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +33,8 @@ class BackupServiceIT {
 
     private LoggedProcess start(String endpoint, String... flags) throws IOException {
         return new LoggedProcess(folder.resolve("backup.log")).start(
-                List.of(Program.path(), "backup", "run", folder.resolve("dest").toString(),
+                List.of(Program.path(), "backup", "run",
+                        Files.createDirectories(folder.resolve("dest")).toString(),
                         "--max-lag=2h",
                         "--endpoints=" + endpoint, "--command-timeout=60s", "--dial-timeout=60s"),
                 List.of(flags));

@@ -28,9 +28,9 @@ class EarlierBackupIT {
     private final Path folder;
     private final Path dest;
 
-    EarlierBackupIT(@TempDir Path folder) {
+    EarlierBackupIT(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        dest = folder.resolve("dest");
+        dest = Files.createDirectory(folder.resolve("dest"));
     }
 
     @ParameterizedTest(name = "{0} begins: {1}")

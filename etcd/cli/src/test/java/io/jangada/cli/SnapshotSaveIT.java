@@ -131,7 +131,7 @@ class SnapshotSaveIT {
     @Test
     void fileForAnOlderEtcdHasNoVersionAndRestoresThere() throws Exception {
         assumeTrue(EtcdProcess.isInstalled(), "needs etcd (Debian: etcd-server and etcd-client)");
-        String dest = folder.resolve("dest").toString();
+        String dest = Files.createDirectory(folder.resolve("dest")).toString();
         Path past = folder.resolve("past.db");
         try (var member = new ServerHere(folder.resolve("data"));
                 var backup = new LoggedProcess(folder.resolve("backup.log"))) {

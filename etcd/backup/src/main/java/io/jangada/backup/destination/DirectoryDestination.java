@@ -26,7 +26,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A directory as the destination. If the directory disappears, all calls fail: its volume may be unmounted. */
+/** A directory as the destination. It is never created, because its volume may be unmounted. While it is missing, all calls fail. */
 public final class DirectoryDestination implements Destination {
     private static final Pattern UNFINISHED = Pattern.compile("\\.jangada-[-0-9a-f]+\\.part");
     /** The JDK reports ENOSPC and EDQUOT only as text. The launcher's locale keeps that text in English. */
@@ -34,15 +34,47 @@ public final class DirectoryDestination implements Destination {
             .compile("(No space left on device|[Qq]uota exceeded)$");
 
     private final Path root;
+    /** An unmounted volume leaves an empty directory behind, which must not pass for an emptied backup. */
+    private final boolean needsMount;
     private final String ownPrefix = ".jangada-" + UUID.randomUUID() + "-";
 
     /** Uses {@code root}, without a look at it. */
     public DirectoryDestination(Path root) {
-        this.root = root;
+        this(root, false);
     }
 
-    /** Makes the directory if it is missing, but not its parent. */
-    public static void makeDirectory(Path directory) throws IOException {
+    private DirectoryDestination(Path root, boolean needsMount) {
+        this.root = root;
+        this.needsMount = needsMount;
+    }
+
+    /** Uses {@code root}, which must exist. If it is a mount point now, all calls fail while it is not. */
+    public static DirectoryDestination openToWrite(Path root) throws IOException {
+        if (Files.notExists(root)) {
+            throw new IOException("the directory " + root
+                    + " does not exist: mount its volume, or create it with mkdir");
+        }
+        return new DirectoryDestination(root, isMountPoint(existing(root)));
+    }
+
+    private static boolean isMountPoint(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().normalize().getParent();
+        return parent != null
+                && directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && !Files.getAttribute(directory, "unix:dev")
+                        .equals(Files.getAttribute(parent, "unix:dev"));
+    }
+
+    private Path presentRoot() throws IOException {
+        existing(root);
+        if (needsMount && !isMountPoint(root)) {
+            throw new IOException("the volume at " + root + " is no longer mounted");
+        }
+        return root;
+    }
+
+    /* Makes the directory if it is missing, but not its parent. */
+    private static void makeDirectory(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
         }
@@ -77,10 +109,10 @@ public final class DirectoryDestination implements Destination {
     }
 
     private List<String> names(String folder) throws IOException {
-        try (Stream<Path> files = Files.list(existing(root).resolve(folder))) {
+        try (Stream<Path> files = Files.list(presentRoot().resolve(folder))) {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
         } catch (NoSuchFileException _) {
-            existing(root);
+            presentRoot();
             return List.of();
         } catch (UncheckedIOException failed) {
             throw new IOException(failed.getMessage(), failed);
@@ -100,7 +132,7 @@ public final class DirectoryDestination implements Destination {
                     }
                 }
             } catch (NoSuchFileException _) {
-                existing(root);
+                presentRoot();
             }
         }
         return sizes;
@@ -111,7 +143,7 @@ public final class DirectoryDestination implements Destination {
         try {
             return Files.newInputStream(root.resolve(name));
         } catch (NoSuchFileException missing) {
-            existing(root);
+            presentRoot();
             throw missing;
         } catch (AccessDeniedException denied) {
             throw UnreadableFileException.denied(FileErrors.message(denied));
@@ -121,7 +153,7 @@ public final class DirectoryDestination implements Destination {
     @Override
     public void create(String name, Content content) throws IOException {
         try {
-            write(root.resolve(name), content);
+            write(presentRoot().resolve(name), content);
         } catch (IOException failed) {
             String message = String.valueOf(failed.getMessage());
             throw FULL.matcher(message).find()
@@ -164,7 +196,7 @@ public final class DirectoryDestination implements Destination {
 
     @Override
     public void delete(String name) throws IOException {
-        Path file = existing(root).resolve(name);
+        Path file = presentRoot().resolve(name);
         Files.deleteIfExists(file);
         try {
             if (Files.isDirectory(file.resolveSibling(""), LinkOption.NOFOLLOW_LINKS)) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,8 +21,7 @@ class DirectoryDestinationTest extends DestinationContract {
     private final Path root;
 
     DirectoryDestinationTest(@TempDir Path folder) throws IOException {
-        root = folder.resolve("backups");
-        DirectoryDestination.makeDirectory(root);
+        root = Files.createDirectory(folder.resolve("backups"));
     }
 
     @Override
@@ -49,7 +49,7 @@ class DirectoryDestinationTest extends DestinationContract {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void onlyTheOwnerMayReadFromTheFirstByteOn() throws IOException {
         open().create("a/1", out -> out.write(1));
-        open().create("a/2", _ -> assertThat(all()).hasSize(4)
+        open().create("a/2", _ -> assertThat(all()).filteredOn(file -> !file.equals(root)).hasSize(3)
                 .allSatisfy(file -> assertThat(
                         PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                         .endsWith("------")));
@@ -64,12 +64,28 @@ class DirectoryDestinationTest extends DestinationContract {
                 () -> destination.files("a", ""),
                 () -> destination.read("a/1"), () -> destination.create("a/1", _ -> {}),
                 () -> destination.delete("a/1"),
-                () -> destination.deleteUnfinished("a"),
-                () -> DirectoryDestination.makeDirectory(root.resolve("below")))) {
+                () -> destination.deleteUnfinished("a"))) {
             assertThatThrownBy(call).isExactlyInstanceOf(IOException.class)
                     .hasMessage("the directory " + root + " does not exist");
         }
         assertThat(root).doesNotExist();
+    }
+
+    /** A link to another file system stands in for the mount. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
+    void unmountedVolumeIsNotAnEmptyBackup() throws IOException {
+        Files.delete(root);
+        Destination destination = DirectoryDestination
+                .openToWrite(Files.createSymbolicLink(root, Path.of("/proc")));
+        Files.delete(root);
+        Files.createDirectory(root);
+
+        for (ThrowingCallable call : List.<ThrowingCallable>of(destination::folders,
+                () -> destination.read("a/1"), () -> destination.create("a/1", _ -> {}))) {
+            assertThatThrownBy(call).hasMessage("the volume at " + root + " is no longer mounted");
+        }
+        assertThat(root).isEmptyDirectory();
     }
 
     @Test

@@ -68,7 +68,7 @@ final class BackupRunCommand implements Callable<Integer> {
                             + snapshotInterval);
         }
         return source.run((client, _) -> {
-            try (Destination destination = options.create(dest)) {
+            try (Destination destination = options.openToWrite(dest)) {
                 run(new Backup(client,
                         new ChainFiles(destination, new Progress(System.out::println)), settings),
                         settings);

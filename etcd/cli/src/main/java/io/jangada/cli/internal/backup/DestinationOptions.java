@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command
 public final class DestinationOptions {
     /** For the help. */
-    public static final String DEST = "The backup's location: a directory, or s3://BUCKET/PREFIX.";
+    public static final String DEST = "The backup's location: an existing directory, or s3://BUCKET/PREFIX.";
 
     @Option(names = "--s3-endpoint", paramLabel = "URL", description = "S3 endpoint (default: AWS_ENDPOINT_URL, the profile's endpoint_url, or Amazon S3).")
     private String endpoint = "";
@@ -52,12 +52,11 @@ public final class DestinationOptions {
         return new DirectoryDestination(directory(dest));
     }
 
-    /** Opens a destination for writing, and makes a missing directory. A bucket must exist. */
-    Destination create(String dest) throws IOException {
-        if (!dest.startsWith(S3Address.SCHEME)) {
-            DirectoryDestination.makeDirectory(directory(dest));
-        }
-        return open(dest, System.out::println);
+    /** Opens a destination for writing. The directory or the bucket must exist. */
+    Destination openToWrite(String dest) throws IOException {
+        return dest.startsWith(S3Address.SCHEME)
+                ? open(dest, System.out::println)
+                : DirectoryDestination.openToWrite(directory(dest));
     }
 
     /* A mistyped URL must not become a local directory. */
