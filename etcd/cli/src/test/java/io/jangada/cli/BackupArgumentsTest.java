@@ -19,7 +19,7 @@ class BackupArgumentsTest {
             run @/b --keep 3m                    | --keep is 3m, but must be at least --snapshot-interval, which is 6h
             run @/b --max-lag 0                  | --max-lag is "0"
             run @/b --temp-dir @/none            | none is not a directory
-            run @/none/b                         | none does not exist
+            run @/none                           | none does not exist: mount its volume, or create it with mkdir
             run gs://bucket                      | "gs://bucket"
             list @/none                          | none does not exist
             verify @                             | has no backup
@@ -27,6 +27,7 @@ class BackupArgumentsTest {
             restore @ --to-file @                | already exists
             restore @ --to-file @/f              | has no backup
             restore @ --to-file @/f --name m1    | --name has no effect with --to-file
+            restore @ --to-file @/f --bump-revision 5 --mark-compacted | the file's revision is already bumped
             restore @ --bump-revision 5          | --mark-compacted is required
             restore @ --data-dir @/..            | is not empty
             restore @ --at 10m --initial-cluster a=http://a:1,b=http://b:1 | each member would restore a different point in time

@@ -132,7 +132,12 @@ class DisasterDrillIT {
         assertThat(IntStream.range(0, count)
                 .filter(number -> !all.getKvs(number).equals(keyValue(number)))).isEmpty();
         assertThat(report).contains("reached revision " + (count + 1) + " of chain 1");
-        assertThat(all.getHeader().getRevision()).isEqualTo(count + 1L + bump);
+        assertThat(report)
+                .contains("bumped the revision to " + (all.getHeader().getRevision() - bump) + " ");
+        assertThat(all.getHeader().getRevision()).isGreaterThan(count + 1_000_000_000L);
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel)
+                .range(RangeRequest.newBuilder().setKey(Side.ZERO).setRevision(count + 1).build()))
+                .hasMessageContaining("compacted");
         LeaseTimeToLiveResponse lease = LeaseGrpc.newBlockingStub(channel).leaseTimeToLive(
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build());
         assertThat(lease.getGrantedTTL()).isEqualTo(3_600);

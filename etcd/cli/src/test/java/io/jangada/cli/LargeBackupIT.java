@@ -74,7 +74,8 @@ class LargeBackupIT {
             cluster.destroy();
 
             assertThat(timed("restore",
-                    () -> cluster.restoreAll(Program.path(), "backup", "restore", "dest")))
+                    () -> cluster.restoreAll(Program.path(), "backup", "restore", "dest",
+                            "--keep-revisions")))
                     .contains("reading chain-", "restoring: ");
 
             assertThat(hash(cluster.start(BackedUpCluster.JANGADA))).isEqualTo(hash);

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.JsonFormat;
 import io.jangada.api.etcd.RangeResponse;
+import io.jangada.server.internal.etcdfiles.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,7 +56,7 @@ class ReleasedBackupTest {
     @ParameterizedTest
     @MethodSource("releases")
     void latestStateHasAllKeysLeasesAndUsers(String release) throws Exception {
-        try (ServerHere server = restore(release, "latest")) {
+        try (ServerHere server = restore(release, "--keep-revisions")) {
             assertKeys(server.output(AS_ROOT, "get", "--prefix", "", "-w=json"), "all");
             assertKeys(server.output(AS_ROOT, "get", "--prefix", "", "-w=json",
                     "--rev=" + MIDDLE_REVISION), "middle");
@@ -69,14 +72,45 @@ class ReleasedBackupTest {
     @ParameterizedTest
     @MethodSource("releases")
     void earlierStateHasTheKeysOfItsRevision(String release) throws Exception {
-        try (ServerHere server = restore(release, Long.toString(MIDDLE_REVISION))) {
+        try (ServerHere server = restore(release, "--at=" + MIDDLE_REVISION)) {
             assertKeys(server.output(AS_ROOT, "get", "--prefix", "", "-w=json"), "middle");
         }
     }
 
-    private ServerHere restore(String release, String at) throws Exception {
+    /** A client may have seen the backup's last revision, or one of an earlier restore. */
+    @Test
+    void eachRestoreBeginsAboveAllEarlierRevisionsAndCompactsThem() throws Exception {
+        Path file = folder.resolve("earlier.db");
+        output("backup", "restore", extract("0.7.0"), "--to-file=" + file);
+        long earlier;
+        try (SnapshotFile snapshot = SnapshotFile.open(file)) {
+            earlier = snapshot.status().revision();
+        }
+        assertThat(earlier).isGreaterThan(expected("all").getHeader().getRevision() + 1_000_000);
+
+        try (ServerHere server = restore("0.7.0", "--at=" + MIDDLE_REVISION)) {
+            long revision = response(server.output(AS_ROOT, "get", "none", "-w=json")).getHeader()
+                    .getRevision();
+            assertThat(revision).isGreaterThan(earlier);
+            assertThat(server.run(AS_ROOT, "get", "none", "--rev=" + (revision - 1)).output())
+                    .contains("has been compacted");
+        }
+    }
+
+    @Test
+    void membersThatRestoreSeparatelyGetTheSameRevision() throws IOException {
+        for (String name : List.of("a", "b")) {
+            assertThat(output("backup", "restore", extract("0.7.0"), "--name=" + name,
+                    "--data-dir=" + folder.resolve(name),
+                    "--initial-advertise-peer-urls=http://" + name + ":1",
+                    "--initial-cluster=a=http://a:1,b=http://b:1"))
+                    .contains(": revision 1000000000000,");
+        }
+    }
+
+    private ServerHere restore(String release, String flag) throws Exception {
         String dataDir = "--data-dir=" + folder.resolve("restored");
-        output("backup", "restore", extract(release), "--at=" + at, "--name=m1", dataDir);
+        output("backup", "restore", extract(release), flag, "--name=m1", dataDir);
         return new ServerHere(folder, dataDir);
     }
 
@@ -87,7 +121,8 @@ class ReleasedBackupTest {
                 if (!entry.isDirectory() && entry.getName().matches("(backup/|expected-).*")) {
                     Path file = folder.resolve(entry.getName());
                     Files.createDirectories(file.resolveSibling(""));
-                    Files.copy(zip.getInputStream(entry), file);
+                    Files.copy(zip.getInputStream(entry), file,
+                            StandardCopyOption.REPLACE_EXISTING);
                 }
             }
         }

@@ -118,10 +118,27 @@ public final class PastState implements AutoCloseable {
     /** Writes the state as a snapshot in etcd's format to an empty file that is also open for reading. Equal states give equal bytes. */
     public void writeSnapshot(FileChannel file) throws IOException {
         Survivors survivors = survivors();
-        new SnapshotEdit(history("writing the snapshot", survivors::isKept),
-                replay.compactRevision(),
-                replay.leases(content(), survivors.leases()), replay.users(content()))
-                .write(content(), file);
+        write(history("writing the snapshot", survivors::isKept), replay.compactRevision(),
+                survivors, file);
+    }
+
+    /**
+     * Like {@link #writeSnapshot}, but the snapshot is at {@code newRevision}, and compacted there. The keys keep their own revisions. An
+     * empty row carries the new one, as after etcd's own bump (etcd: unsafeBumpBucketsRevision).
+     */
+    public void writeBumpedSnapshot(FileChannel file, long newRevision) throws IOException {
+        Survivors survivors = survivors();
+        write(rows -> {
+            history("writing the snapshot", survivors::isLive).read(rows);
+            rows.row(SnapshotEdit.putAt(newRevision, 0).asReadOnlyByteBuffer(),
+                    ByteBuffer.allocate(0));
+        }, newRevision, survivors, file);
+    }
+
+    private void write(SnapshotEdit.History history, long compactRevision, Survivors survivors,
+            FileChannel file) throws IOException {
+        new SnapshotEdit(history, compactRevision, replay.leases(content(), survivors.leases()),
+                replay.users(content())).write(content(), file);
         SnapshotEdit.appendSha256(file, progress.meter("computing the checksum"));
     }
 

@@ -49,10 +49,11 @@ class DirectoryDestinationTest extends DestinationContract {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void onlyTheOwnerMayReadFromTheFirstByteOn() throws IOException {
         open().create("a/1", out -> out.write(1));
-        open().create("a/2", _ -> assertThat(all()).filteredOn(file -> !file.equals(root)).hasSize(3)
-                .allSatisfy(file -> assertThat(
-                        PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                        .endsWith("------")));
+        open().create("a/2",
+                _ -> assertThat(all()).filteredOn(file -> !file.equals(root)).hasSize(3)
+                        .allSatisfy(file -> assertThat(
+                                PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                                .endsWith("------")));
     }
 
     @Test

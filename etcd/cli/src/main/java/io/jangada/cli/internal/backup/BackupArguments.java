@@ -5,6 +5,7 @@ import io.jangada.backup.chain.ChainFiles;
 import io.jangada.backup.destination.Destination;
 import io.jangada.backup.restore.Catalog;
 import io.jangada.backup.restore.Moments;
+import io.jangada.backup.restore.NewRevision;
 import io.jangada.backup.restore.Verification;
 import io.jangada.cli.print.StandardError;
 import io.jangada.toolclient.reader.Progress;
@@ -34,6 +35,10 @@ final class BackupArguments {
 
     Catalog catalog(Destination destination) throws IOException {
         return Catalog.of(new ChainFiles(destination, progress), moments, chain);
+    }
+
+    NewRevision newRevision(Destination destination) throws IOException {
+        return NewRevision.after(new ChainFiles(destination, progress));
     }
 
     Verification.Result verify(Destination destination, Path tempDir) throws IOException {

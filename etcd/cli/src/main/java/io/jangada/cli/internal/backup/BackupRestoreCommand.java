@@ -3,7 +3,9 @@ package io.jangada.cli.internal.backup;
 
 import io.jangada.backup.destination.Destination;
 import io.jangada.backup.restore.Moment;
+import io.jangada.backup.restore.NewRevision;
 import io.jangada.backup.restore.PastState;
+import io.jangada.cli.print.StandardError;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.toolclient.output.CommandFailure;
@@ -15,6 +17,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,6 +31,8 @@ import picocli.CommandLine.Spec;
 /** Builds a snapshot of one moment of a backup, and restores it as {@code snapshot restore} does. */
 @Command(name = "restore", description = "Create a data directory or snapshot file from a backup, as of a chosen time or revision. No cluster needs to be running.", mixinStandardHelpOptions = true)
 final class BackupRestoreCommand implements Callable<Integer> {
+    private static final Set<String> BUMP_FLAGS = Set.of("--bump-revision", "--mark-compacted");
+
     @Mixin
     private BackupArguments backup = new BackupArguments();
 
@@ -35,6 +41,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     @Option(names = "--to-file", paramLabel = "FILE", description = "Write a snapshot file instead of a data directory. Jangada or etcd can restore the file.")
     private @Nullable Path toFile;
+
+    @Option(names = "--keep-revisions", description = "Keep the backup's revision and history, for a trial or an inspection. Clients of the old cluster can then miss changes. By default, the revision jumps far ahead, and the history is compacted.")
+    private boolean keepsRevisions;
 
     @Mixin
     private OlderEtcdOption olderEtcd = new OlderEtcdOption();
@@ -84,7 +93,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
         for (OptionSpec ofMember : CommandSpec.forAnnotatedObject(new RestoreOptions()).options()) {
             if (spec.commandLine().getParseResult().hasMatchedOption(ofMember.longestName())) {
                 throw CommandFailure.badArguments(ofMember.longestName()
-                        + " has no effect with --to-file: pass it to \"snapshot restore\" when you restore the file");
+                        + " has no effect with --to-file: "
+                        + (!keepsRevisions && BUMP_FLAGS.contains(ofMember.longestName())
+                                ? "the file's revision is already bumped and marked compacted"
+                                : "pass it to \"snapshot restore\" when you restore the file"));
             }
         }
         if (Files.exists(file)) {
@@ -103,7 +115,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 PastState state = backup.catalog(destination).fetch(moment, tempDir.path());
                 FileChannel out = FileChannel.open(file, StandardOpenOption.READ,
                         StandardOpenOption.WRITE)) {
-            state.writeSnapshot(out);
+            if (keepsRevisions) {
+                state.writeSnapshot(out);
+            } else {
+                NewRevision next = backup.newRevision(destination).above(state.revision());
+                long revision = member.hasPeers() ? next.rounded() : next.at(Instant.now());
+                state.writeBumpedSnapshot(out, revision);
+                StandardError.say("bumped the revision to " + revision
+                        + " and compacted the history, so that clients reload their data");
+            }
             return "reached revision " + state.revision() + " of chain " + state.chain()
                     + (state.timeMillis() == 0
                             ? ", with the users and leases of a later snapshot"

@@ -45,7 +45,7 @@ public final class RestoreOptions {
     @Option(names = "--initial-advertise-peer-urls", defaultValue = "http://localhost:2380", description = "Peer URLs to advertise (default: ${DEFAULT-VALUE}).")
     private String initialAdvertisePeerUrls = "";
 
-    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Raise the restored revision by N, so that it does not go backwards for clients that saw later writes. Requires --mark-compacted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = "Raise the restored revision by N, so that it does not go backwards for clients that saw later writes. \"backup restore\" adds N to its own bump. Requires --mark-compacted (default: ${DEFAULT-VALUE}).")
     private long bumpRevision;
 
     @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, which cancels watches on them. Requires --bump-revision.")

@@ -1,0 +1,57 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.backup.restore;
+
+import io.jangada.backup.chain.Chain;
+import io.jangada.backup.chain.ChainFiles;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * The revision at which a restored cluster starts. It must exceed each revision that a client has seen. Otherwise a running watch misses
+ * writes, and an outdated compare-and-swap can succeed. Immutable.
+ *
+ * @param highest the highest revision that is known to have existed
+ */
+public record NewRevision(long highest) {
+    /** For the writes that the backup has missed. */
+    private static final long MARGIN = 1_000_000_000;
+    /** A cluster needs 30 years for this many revisions, at 1,000 writes a second. */
+    private static final long STEP = 1_000_000_000_000L;
+
+    /** Reads the end of each chain, because clients may have seen any of the histories. */
+    public static NewRevision after(ChainFiles files) throws IOException {
+        List<Chain> chains = files.chains();
+        Chain.loadEnds(chains);
+        long highest = 0;
+        for (Chain chain : chains) {
+            long ofSegments = chain.last().map(end -> end.header().getRevision()).orElse(0L);
+            long ofSnapshot = chain.newestSpan().map(span -> span.end().getRevision()).orElse(0L);
+            highest = Math.max(highest, Math.max(ofSegments, ofSnapshot));
+        }
+        return new NewRevision(highest);
+    }
+
+    /** Also exceeds {@code revision}. */
+    public NewRevision above(long revision) {
+        return new NewRevision(Math.max(highest, revision));
+    }
+
+    /**
+     * For a state that is restored once, and then copied to the other members: at least the microseconds since 1970. No cluster writes as
+     * fast as that number grows. So it also exceeds the revisions of an earlier restore that was never backed up. It stays below 2^53, which
+     * JavaScript and Prometheus hold exactly, until the year 2255.
+     */
+    public long at(Instant now) {
+        return Math.max(highest + MARGIN, ChronoUnit.MICROS.between(Instant.EPOCH, now));
+    }
+
+    /**
+     * For members that each compute the revision, at different times: a round number, which further writes to the backup do not change. If
+     * the numbers ever differ, so do the members' origins, and they refuse each other.
+     */
+    public long rounded() {
+        return Math.ceilDiv(highest + MARGIN, STEP) * STEP;
+    }
+}

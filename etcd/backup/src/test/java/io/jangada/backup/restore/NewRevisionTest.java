@@ -1,0 +1,60 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NewRevisionTest {
+    private static final long BILLION = 1_000_000_000;
+    private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
+
+    private final MadeUpBackup backup;
+    private final MadeUpBackup.Writer production;
+
+    NewRevisionTest(@TempDir Path folder) throws IOException {
+        backup = new MadeUpBackup(folder);
+        production = backup.firstChain().begin().append(3, 2);
+    }
+
+    private NewRevision next() throws IOException {
+        return NewRevision.after(backup.files);
+    }
+
+    @Test
+    void membersAgreeWhileTheWriterContinues() throws IOException {
+        long first = next().rounded();
+
+        production.bump(500 * BILLION).append(3, 2);
+
+        assertThat(next().rounded()).isEqualTo(first)
+                .isGreaterThan(production.end().revision() + BILLION);
+    }
+
+    @Test
+    void exceedsAnOlderChainWithHigherRevisions() throws IOException {
+        MadeUpBackup.Writer restored = production.fork().bump(next().at(NOW)).begin().append(2, 2);
+        production.fork().begin();
+
+        assertThat(next().rounded()).isGreaterThanOrEqualTo(restored.end().revision() + BILLION);
+        assertThat(next().at(Instant.EPOCH)).isEqualTo(restored.end().revision() + BILLION);
+    }
+
+    @Test
+    void exceedsASnapshotThatIsAheadOfTheSegments() throws IOException {
+        production.bump(7).snapshot();
+
+        assertThat(next().highest()).isEqualTo(production.end().revision());
+    }
+
+    @Test
+    void exceedsAnEarlierRestoreThatWasNeverBackedUp() throws IOException {
+        long seenByClients = next().at(NOW) + 60 * 100_000;
+
+        assertThat(next().at(NOW.plusSeconds(60))).isGreaterThan(seenByClients);
+    }
+}
