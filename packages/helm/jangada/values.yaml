@@ -80,7 +80,7 @@ s3:
   credentialsSecret: ""
   # Or a service account of yours, to whose pods your platform gives credentials.
   serviceAccountName: ""
-  # The URL that exchanges the service account's token for keys. If empty, the token goes to Amazon's STS.
+  # The URL that exchanges the service account's token for keys. Required if the service account is for a store other than Amazon's.
   stsEndpoint: ""
   # A secret with ca.crt, if a private CA has signed the store's certificate.
   caSecret: ""

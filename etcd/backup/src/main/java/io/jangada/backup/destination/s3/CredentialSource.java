@@ -30,6 +30,7 @@ import software.amazon.awssdk.utils.SystemSetting;
  */
 record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers) {
     private static final String INSTANCE = "the instance role";
+    private static final String PROFILE = "the profile ";
     private static final Pattern PROFILE_PROPERTY = Pattern.compile(
             "aws_(access_key_id|secret_access_key|session_token)|role_arn|web_identity_token_file"
                     + "|credential_process|login_session|sso_.*");
@@ -74,7 +75,7 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
             return unreadableProfileFile();
         }
         // This supplier reads a changed file again.
-        return Optional.of(new CredentialSource("the profile " + GoText.quoted(name),
+        return Optional.of(new CredentialSource(PROFILE + GoText.quoted(name),
                 () -> ProfileCredentialsProvider.builder().profileName(name)
                         .profileFile(ProfileFileSupplier.defaultSupplier()).build()));
     }
@@ -89,6 +90,12 @@ record CredentialSource(String name, Supplier<AwsCredentialsProvider> providers)
                 .findFirst().map(file -> new CredentialSource(file.toString(), () -> {
                     throw SdkClientException.create("the path is not a readable file");
                 }));
+    }
+
+    /** Whether this source assumes a role: a web identity, or a profile with {@code role_arn}. */
+    boolean usesSts() {
+        return name.equals(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.environmentVariable())
+                || (name.startsWith(PROFILE) && AwsProfile.setting("role_arn").isPresent());
     }
 
     /** A warning if this source is the host's, although a setting suggests that the operator meant another one. */

@@ -50,6 +50,7 @@ public final class S3Destination implements Destination {
         stallMax = settings.stallMax();
         try {
             CredentialSource source = CredentialSource.configured();
+            StsGuard.check(source, settings);
             client = S3Clients.create(settings, source, http);
             notices.accept("S3 credentials come from " + source.name());
             source.warning().ifPresent(text -> notices.accept("warning: " + text));

@@ -2,6 +2,7 @@
 package io.jangada.backup.destination.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.backup.destination.Destination;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,10 +88,47 @@ class BucketCredentialsTest {
     void tokenGoesToTheConfiguredStsWithoutARegion() throws IOException {
         useWebIdentity();
 
-        cloud.open().folders();
+        cloud.open(ScriptedCloud.settings("https://store.test", "", ""),
+                S3Encryption.BUCKET_DEFAULT).folders();
 
         assertThat(cloud.stsRequests).map(request -> request.head().host())
                 .containsExactly("sts.test");
+    }
+
+    /** Opening makes no request. Without profile lines, the token comes from the environment. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            https://store.test                                       ; true  ;
+            https://s3.amazonaws.com.store.test                      ; true  ;
+            https://s3-own-1.eu-west-1.elb.amazonaws.com             ; true  ;
+            ''                                                       ; false ;
+            https://s3.dualstack.eu-west-1.amazonaws.com             ; false ;
+            https://bucket.vpce-1a.s3.us-east-1.vpce.amazonaws.com   ; false ;
+            https://store.test ; true  ; role_arn = r|web_identity_token_file = t
+            https://store.test ; true  ; role_arn = r|source_profile = b|[profile b]|role_arn = r|web_identity_token_file = t
+            https://store.test ; false ; role_arn = r|web_identity_token_file = t|endpoint_url = https://sts.test
+            https://store.test ; false ; role_arn = r|services = s|[services s]|sts =|  endpoint_url = https://sts.test
+            https://store.test ; true  ; role_arn = r|services = s|[services s]|s3 =|  endpoint_url = https://store.test
+            https://store.test ; true  ; role_arn = r|endpoint_url = https://sts.test|ignore_configured_endpoint_urls = true
+            https://store.test ; false ; credential_process = keys
+            """)
+    void roleForAnotherStoreNeedsANamedSts(String store, boolean isRefused,
+            @Nullable String profile) throws IOException {
+        System.clearProperty("aws.endpointUrlSts");
+        if (profile == null) {
+            useWebIdentity();
+        } else {
+            ScriptedCloud.useProfiles(folder, "[default]\n" + profile.replace('|', '\n'));
+        }
+        ThrowingCallable open = () -> cloud.open(ScriptedCloud.settings(store, "", ""),
+                S3Encryption.BUCKET_DEFAULT);
+
+        if (isRefused) {
+            assertThatThrownBy(open).hasMessageContaining("set AWS_ENDPOINT_URL_STS");
+        } else {
+            assertThatCode(open).doesNotThrowAnyException();
+        }
+        assertThat(cloud.stsRequests).isEmpty();
     }
 
     @ParameterizedTest
