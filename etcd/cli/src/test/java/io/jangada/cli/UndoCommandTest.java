@@ -73,7 +73,7 @@ class UndoCommandTest {
         scene.put("/a/1", "new");
         scene.put("/a/created", "new");
 
-        assertThat(scene.undo(1, at, "--yes"))
+        assertThat(scene.undo(1, at, "--yes", "--with-leases"))
                 .contains("changed later: \"/a/1\"", "lease has ended: \"/a/ended\"",
                         "may be a released lock: \"/a/living\"", "1 key: keep, created later",
                         "put back 3 keys", "--overwrite")
@@ -262,7 +262,8 @@ class UndoCommandTest {
         }
 
         assertThat(scene.undo(0, "--user=u:p")).contains("--at " + at);
-        assertThat(scene.undo(0, "--user=u:p", "--at=" + at, "--yes")).contains("put back 2 keys");
+        assertThat(scene.undo(0, "--user=u:p", "--at=" + at, "--yes", "--with-leases"))
+                .contains("put back 2 keys");
         assertThat(Program.here("del", "/a/0", "--user=u:p", "--command-timeout=60s",
                 "--endpoints=" + endpoint(scene)).exitCode()).isZero();
         assertThat(scene.undo(1, "--user=u:p", "--at=" + at, "--yes")).contains("skipped 1 key");
@@ -357,7 +358,44 @@ class UndoCommandTest {
         scene.put("/a/user", "guest", lease);
         scene.deleteAll();
 
-        assertThat(scene.undo(0, "--at=" + moment, "--yes")).contains("without its later changes");
+        assertThat(scene.undo(0, "--at=" + moment, "--yes", "--with-leases"))
+                .contains("without its later changes");
+    }
+
+    @Test
+    void writesNoKeyWithALeaseUnlessAsked() throws Exception {
+        UndoScene scene = start("jangada");
+        long lease = scene.grant();
+        scene.put("/a/config", "old");
+        scene.put("/a/lock", "", lease);
+        scene.put("/a/leader", "old", lease);
+        scene.put("/a/taken", "old");
+        scene.put("/a/events/app/1", "not from Kubernetes", lease);
+        String at = "--at=" + scene.deleteAll();
+        scene.put("/a/leader", "new");
+        scene.put("/a/taken", "new", lease);
+
+        assertThat(scene.undo(1, at, "--yes", "--overwrite", "--ignore-history"))
+                .contains("has a lease: \"/a/lock\"", "left out 4 keys", "--with-leases");
+        assertThat(scene.keys()).containsExactly("/a/config=old", "/a/leader=new",
+                "/a/taken=new@" + lease);
+
+        scene.undo(0, at, "--yes", "--overwrite", "--with-leases");
+        assertThat(scene.keys()).hasSize(5).contains("/a/lock=@" + lease, "/a/taken=old");
+    }
+
+    @Test
+    void kubernetesEventsAreLeftOutWithoutAFailure() throws Exception {
+        UndoScene scene = start("jangada");
+        long lease = scene.grant();
+        scene.put("/a/configmaps/shop/1", "{}");
+        scene.put("/a/events/shop/1", "k8s\0", lease);
+        scene.put("/a/events/shop/2", "k8s:enc:aescbc", lease);
+        scene.put("/a/events/shop/3", "{\"kind\":\"Event\"}", lease);
+
+        assertThat(scene.undo(0, "--at=" + scene.deleteAll(), "--yes"))
+                .contains("3 keys: leave out, Kubernetes Event");
+        assertThat(scene.keys()).containsExactly("/a/configmaps/shop/1={}");
     }
 
     @Test

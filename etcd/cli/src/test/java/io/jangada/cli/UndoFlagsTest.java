@@ -17,6 +17,7 @@ class UndoFlagsTest {
     @CsvSource({
         "--yes,            need --at",
         "--ignore-history, need --at",
+        "--with-leases,    need --at",
         "--allow-gaps,     need --at",
         "--assume-active,  needs --kubernetes-namespace",
         "--kubernetes-namespace=a/b, 1 to 63 lowercase letters",
@@ -35,7 +36,8 @@ class UndoFlagsTest {
     @ParameterizedTest
     @CsvSource({"--yes, ETCD_YES, false", "--overwrite, JANGADA_OVERWRITE, false",
         "--prefix, ETCD_PREFIX, false", "--ignore-history, JANGADA_IGNORE_HISTORY, false",
-        "--chain, JANGADA_CHAIN, false", "--temp-dir, JANGADA_TEMP_DIR, true",
+        "--with-leases, JANGADA_WITH_LEASES, false", "--chain, JANGADA_CHAIN, false",
+        "--temp-dir, JANGADA_TEMP_DIR, true",
         "--endpoints, ETCDCTL_ENDPOINTS, true"})
     void noVariableConfirmsOrWidensAnUndo(String flag, String variable, boolean isRead) {
         var option = CommandSpec.forAnnotatedObject(new UndoCommand()).findOption(flag);

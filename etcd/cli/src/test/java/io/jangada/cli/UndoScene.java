@@ -115,15 +115,16 @@ final class UndoScene implements AutoCloseable {
         return result.output();
     }
 
-    /** Runs an undo that overwrites, with {@code atPrompt} between its plan and its writes. */
+    /** Runs an undo that overwrites and includes leased keys, with {@code atPrompt} between its plan and its writes. */
     void undoWhile(long revision, Path tempDir, BooleanSupplier atPrompt) throws IOException {
         undoWhile(revision, Undo.Changed.OVERWRITE, tempDir, atPrompt);
     }
 
     void undoWhile(long revision, Undo.Changed changed, Path tempDir, BooleanSupplier atPrompt)
             throws IOException {
-        new Undo(client, RANGE, tempDir, new Progress(lines::add), lines::add)
-                .run(new Moment.AtRevision(revision), changed, atPrompt);
+        Undo undo = new Undo(client, RANGE, tempDir, new Progress(lines::add), lines::add);
+        undo.includeLeased();
+        undo.run(new Moment.AtRevision(revision), changed, atPrompt);
     }
 
     @Override

@@ -16,15 +16,18 @@ final class Planner {
 
     private final LiveKeys cluster;
     private final Undo.Changed changed;
+    private final Undo.Leased leased;
     private final LaterWrites later;
     private final Tally tally;
     private long existingCount;
     private long untouchedCount;
 
-    Planner(LiveKeys cluster, Undo.Changed changed, LaterWrites later, Tally tally) {
+    Planner(LiveKeys cluster, Undo.Changed changed, Undo.Leased leased, LaterWrites later,
+            Tally tally) {
         this.later = later;
         this.cluster = cluster;
         this.changed = changed;
+        this.leased = leased;
         this.tally = tally;
     }
 
@@ -83,7 +86,13 @@ final class Planner {
                 case DELETED -> fateOfDeleted(then);
                 case CHANGED -> changed == Undo.Changed.OVERWRITE ? Fate.OVERWRITE : Fate.CONFLICT;
             };
-            if (fate == Fate.SAME) {
+            if (WRITTEN.contains(fate) && leased == Undo.Leased.LEAVE_OUT
+                    && (then.getLease() != 0 || now.getLease() != 0)) {
+                fate = new KubernetesObject(then.getValue()).isEventAt(then.getKey())
+                        ? Fate.EVENT
+                        : Fate.LEASED;
+            }
+            if (fate == Fate.SAME || fate == Fate.EVENT) {
                 tally.addUnnamed(fate, 1);
             } else {
                 tally.add(fate, then);

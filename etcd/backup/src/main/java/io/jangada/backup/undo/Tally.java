@@ -39,6 +39,10 @@ final class Tally {
         RACED("put back, but a client had just written and deleted it"),
         /** See {@link Verdict#LEASE_ENDED}. */
         LEASE_ENDED("leave out, lease has ended"),
+        /** The key had or has a living lease, and the user has not asked for such keys. */
+        LEASED("leave out, has a lease"),
+        /** The same for a Kubernetes Event, which would soon expire anyway. */
+        EVENT("leave out, Kubernetes Event"),
         /** See {@link Refused}. */
         REFUSED("leave out, refused");
 
@@ -105,6 +109,11 @@ final class Tally {
             problems.add("skipped " + keys(count(Fate.DELETED_AGAIN))
                     + " that a client later recreated and then deleted. To restore those too, rerun the command"
                     + " with --ignore-history");
+        }
+        if (count(Fate.LEASED) > 0) {
+            problems.add("left out " + keys(count(Fate.LEASED))
+                    + " with a lease, which may be a lock that its holder has released. To restore those too, rerun"
+                    + " the command with --with-leases");
         }
         if (count(Fate.CONFLICT) > 0) {
             problems.add("kept the later writes to " + keys(count(Fate.CONFLICT))

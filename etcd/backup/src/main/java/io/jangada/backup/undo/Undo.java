@@ -39,6 +39,11 @@ public final class Undo {
         KEEP, OVERWRITE
     }
 
+    /** What happens to a key with a living lease. Its owner may have deleted it on purpose, to release a lock. */
+    enum Leased {
+        LEAVE_OUT, WRITE
+    }
+
     private final LiveKeys cluster;
     private final ClusterHistory history;
     private final Path tempDir;
@@ -46,6 +51,7 @@ public final class Undo {
     private final Consumer<String> out;
     private final @Nullable KubernetesNamespace namespace;
     private @Nullable BackupHistory backup;
+    private Leased leased = Leased.LEAVE_OUT;
     private boolean ignoresHistory;
     private boolean allowsGaps;
     private boolean assumesActive;
@@ -80,6 +86,11 @@ public final class Undo {
      */
     public void useBackup(ChainFiles files, Moments moments, long chain) throws IOException {
         backup = new BackupHistory(cluster, files, moments, chain, tempDir);
+    }
+
+    /** Also writes the keys that have a living lease. */
+    public void includeLeased() {
+        leased = Leased.WRITE;
     }
 
     /** Puts back each missing key, whatever happened to it after the moment. */
@@ -117,7 +128,7 @@ public final class Undo {
     /**
      * Prints the plan, and writes it if {@code confirmation} agrees.
      *
-     * @throws CommandFailure if there is nothing to undo, or a key is not back for another reason than its lease
+     * @throws CommandFailure if there is nothing to undo, or a key is not back for another reason than the end of its lease
      */
     public void run(Moment moment, Changed changed, BooleanSupplier confirmation)
             throws IOException {
@@ -136,7 +147,8 @@ public final class Undo {
                 Optional<String> gap = ignoresHistory
                         ? Optional.empty()
                         : readLater(origin, past, later);
-                boolean hasChanges = plan(new Planner(cluster, changed, later, tally), past, later,
+                boolean hasChanges = plan(new Planner(cluster, changed, leased, later, tally), past,
+                        later,
                         plan);
                 summarize(origin, hasChanges, tally);
                 if (changed == Changed.OVERWRITE) {

@@ -46,9 +46,13 @@ record RandomUndo(String endpoint, BackupSite site, RandomWrites writes, Splitta
             writes.source().expectPuts(List.of());
             return;
         }
-        check(result, new UndoModel(states, prefix));
+        check(result, new UndoModel(states, prefix, includesLeased(revision)));
         writes.history().add(writes.source().state(), sentMillis);
         site.note("  the undo equals the model");
+    }
+
+    private static boolean includesLeased(long revision) {
+        return revision % 2 == 0;
     }
 
     private void check(Result result, UndoModel model) {
@@ -71,6 +75,9 @@ record RandomUndo(String endpoint, BackupSite site, RandomWrites writes, Splitta
         try (EtcdClient client = TestClients.as("root", endpoint)) {
             return site.read(store -> {
                 Undo undo = new Undo(client, range, site.folder, store.progress(), output::add);
+                if (includesLeased(revision)) {
+                    undo.includeLeased();
+                }
                 if (chain != 0) {
                     undo.useBackup(store, BackupSite.MOMENTS, chain);
                 }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 final class UndoModel {
     /** The keys that return, as they were at the moment. */
     final List<KeyValue> revived = new ArrayList<>();
-    /** The keys that have another value now, or were written again after their deletion. Each one makes the command fail. */
+    /** The keys that have another value now, were written again after their deletion, or have an unwanted lease. Each one makes the command fail. */
     final List<String> skipped = new ArrayList<>();
     /** The keys whose lease is gone. They would be gone without the accident too, so the command only names them. */
     final List<String> withoutLease = new ArrayList<>();
@@ -18,8 +18,10 @@ final class UndoModel {
     final List<String> changedBeforeDeletion = new ArrayList<>();
 
     private final List<SourceState> states;
+    private final boolean includesLeased;
 
-    UndoModel(List<SourceState> states, String prefix) {
+    UndoModel(List<SourceState> states, String prefix, boolean includesLeased) {
+        this.includesLeased = includesLeased;
         this.states = states;
         states.getFirst().keys().forEach((key, then) -> {
             if (key.startsWith(prefix)) {
@@ -37,7 +39,8 @@ final class UndoModel {
         Predicate<SourceState> hasKey = state -> state.keys().containsKey(key);
         if (then.getLease() != 0 && !states.getLast().leases().containsKey(then.getLease())) {
             withoutLease.add(key);
-        } else if (now != null || states.stream().dropWhile(hasKey).anyMatch(hasKey)) {
+        } else if (now != null || states.stream().dropWhile(hasKey).anyMatch(hasKey)
+                || (then.getLease() != 0 && !includesLeased)) {
             skipped.add(key);
         } else {
             revived.add(then);

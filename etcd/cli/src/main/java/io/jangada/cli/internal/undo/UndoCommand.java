@@ -58,6 +58,9 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--overwrite", description = "Also restore keys whose value or lease has changed, or that were written again after their deletion.")
     private boolean overwrites;
 
+    @Option(names = "--with-leases", description = "Also restore keys whose lease still exists. Caution: this can revive a lock that its holder has released.")
+    private boolean includesLeased;
+
     @Option(names = "--ignore-history", description = "Restore each missing key without checking whether it was written again after its deletion.")
     private boolean ignoresHistory;
 
@@ -98,6 +101,9 @@ public final class UndoCommand implements Callable<Integer> {
                         ? new Undo(etcd, new Range(keys.key(), keys.end()), temp, progress,
                                 System.out::println)
                         : new Undo(etcd, namespace, temp, progress, System.out::println);
+                if (includesLeased) {
+                    undo.includeLeased();
+                }
                 if (ignoresHistory) {
                     undo.ignoreHistory();
                 }
@@ -129,9 +135,10 @@ public final class UndoCommand implements Callable<Integer> {
         if (chain != 0 && backup == null) {
             throw CommandFailure.badArguments("--chain needs --backup");
         }
-        if (at == null && (isConfirmed || overwrites || ignoresHistory || allowsGaps)) {
+        if (at == null
+                && (isConfirmed || overwrites || includesLeased || ignoresHistory || allowsGaps)) {
             throw CommandFailure.badArguments(
-                    "--yes, --overwrite, --allow-gaps and --ignore-history need --at. To list the recent deletions"
+                    "--yes, --overwrite, --with-leases, --allow-gaps and --ignore-history need --at. To list the recent deletions"
                             + " instead, omit these flags");
         }
         if (assumesActive && (at == null || namespaceName == null)) {
