@@ -31,8 +31,8 @@ final class MembershipChanges {
 
     private final Raft raft;
     /**
-     * While a snapshot waits for storage, the configuration of the state machine, which still
-     * applies entries from before the snapshot.
+     * While the log {@linkplain RaftLog#isRestoring restores a snapshot}, the configuration of the
+     * state machine, which still applies entries from before the snapshot.
      */
     private Changed replaced = Changed.NOBODY;
 
@@ -86,15 +86,15 @@ final class MembershipChanges {
     }
 
     /**
-     * Puts {@code change} into force. If a snapshot waits for storage, the change is older than the
-     * snapshot, so the snapshot's configuration stays in force.
+     * Puts {@code change} into force. If a snapshot has overtaken the change, the
+     * snapshot's configuration stays in force.
      *
      * @return the configuration that results from {@code change}
      * @throws IllegalArgumentException if the change does not fit; the configuration is then
      *     unchanged
      */
     ConfState apply(ConfChange change) {
-        if (raft.log().unstable().snapshot().isEmpty()) {
+        if (!raft.log().isRestoring()) {
             return switchTo(changed(inForce(), change));
         }
         replaced = changed(replaced, change);
@@ -206,7 +206,7 @@ final class MembershipChanges {
         if (restored.isEmpty()) {
             return Restore.MALFORMED;
         }
-        if (log.unstable().snapshot().isEmpty()) {
+        if (!log.isRestoring()) {
             replaced = inForce();
         }
         log.restore(snapshot);

@@ -16,6 +16,8 @@ import java.util.Optional;
  */
 final class Proposals {
     private final Raft raft;
+    /** The commit index at the election. The limit counts all later entries, also those of earlier terms. */
+    private final long inheritedCommit;
     private long uncommittedBytes;
 
     /**
@@ -28,6 +30,8 @@ final class Proposals {
     Proposals(Raft raft) {
         this.raft = raft;
         pendingConfIndex = raft.log().lastIndex();
+        inheritedCommit = raft.log().committed();
+        uncommittedBytes = raft.log().uncommittedBytes();
     }
 
     long pendingConfIndex() {
@@ -118,11 +122,13 @@ final class Proposals {
         return true;
     }
 
-    /**
-     * Notes that entries with {@code bytes} of payload are applied. Some may come from earlier
-     * leaders.
-     */
-    void release(long bytes) {
+    /** Notes that {@code entries} are applied. Some may have been on the disk at the election, and so were never counted. */
+    void release(List<Entry> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
+            bytes += entry.index() > inheritedCommit ? entry.data().size() : 0;
+        }
         uncommittedBytes = Math.max(0, uncommittedBytes - bytes);
     }
 }

@@ -81,7 +81,8 @@ final class Raft {
             Invariant.check(log.committed() <= saved.commit() && saved.commit() <= log.lastIndex(),
                     "the saved commit index %s is outside the log, which ends at index %s",
                     saved.commit(), log.lastIndex());
-            log.commitTo(saved.commit());
+            // A commit index alone need not be durable, but an applied entry is committed.
+            log.commitTo(Math.max(saved.commit(), config.appliedIndex()));
             term = saved.term();
             vote = saved.vote();
         }

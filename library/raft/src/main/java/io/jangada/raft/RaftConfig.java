@@ -31,8 +31,8 @@ import java.util.random.RandomGenerator;
  *     time
  * @param maxCommittedBytes the size of the encoded entries that are issued for applying and not
  *     yet applied; 0 for maxMessageBytes
- * @param maxUncommittedBytes the payload that a leader accepts before it commits; 0 for no
- *     limit
+ * @param maxUncommittedBytes the payload that a leader accepts before it commits, including the
+ *     uncommitted entries of earlier terms; 0 for no limit
  * @param maxUnstableBytes the payload, plus 64 bytes for each entry, that a follower holds
  *     while its storage writes; a single append may exceed it. The follower refuses further
  *     appends, and sends the refusal once there is room. 0 for no limit

@@ -33,6 +33,8 @@ final class RaftLog {
     private long applied;
     private long applyingBytes;
     private boolean applyingPaused;
+    /** The last entry that a snapshot has overtaken on its way to the state machine; 0 once that entry is applied. */
+    private long overtakenIndex;
 
     /**
      * Continues the log in {@code storage}.
@@ -210,7 +212,19 @@ final class RaftLog {
     }
 
     /**
-     * Notes that the state machine has applied the entries up to {@code index}.
+     * Notes that the state machine has applied the entries up to {@code index}. A snapshot may have overtaken them.
+     *
+     * @param bytes the size of those entries
+     */
+    void entriesAppliedTo(long index, long bytes) {
+        if (index >= overtakenIndex) {
+            overtakenIndex = 0;
+        }
+        appliedTo(Math.max(index, applied), bytes);
+    }
+
+    /**
+     * Notes that the state machine has the state at {@code index}.
      *
      * @param bytes the size of those entries that this log had issued for applying
      */
@@ -258,7 +272,7 @@ final class RaftLog {
     }
 
     boolean hasNextCommitted(boolean allowUnstable) {
-        return !applyingPaused && unstable.snapshot().isEmpty()
+        return !applyingPaused && !isRestoring()
                 && applying < appliable(allowUnstable) && storage.mayApply()
                 && maybeLoad(applying + 1);
     }
@@ -282,7 +296,7 @@ final class RaftLog {
             if (from < firstIndex() || !maybeLoad(from)) {
                 return true;
             }
-            List<Entry> page = entriesForScan(from);
+            List<Entry> page = entriesForScan(from, committed);
             for (int i = 0; i < page.size(); i++) {
                 if (page.get(i).type() != EntryType.NORMAL) {
                     return true;
@@ -299,9 +313,9 @@ final class RaftLog {
                 : Math.min(storage.nextConfChange(from), unstable.offset());
     }
 
-    private List<Entry> entriesForScan(long from) {
+    private List<Entry> entriesForScan(long from, long last) {
         try {
-            return slice(from, committed + 1, applyingBytesMax);
+            return slice(from, last + 1, applyingBytesMax);
         } catch (CompactedException _) {
             throw new InvariantViolation(
                     "log entry " + from + " was compacted before it was applied");
@@ -356,13 +370,36 @@ final class RaftLog {
      */
     void restore(Snapshot snapshot) {
         tracer.restoringSnapshot(positions(), snapshot.id());
+        if (applying > applied) {
+            overtakenIndex = applying;
+        }
         committed = snapshot.index();
         unstable.restore(snapshot);
     }
 
+    /**
+     * Whether a snapshot waits for storage, or the state machine still has entries from before it. Meanwhile this log issues no entries,
+     * so each entry that is applied is older than the snapshot.
+     */
+    boolean isRestoring() {
+        return !unstable.snapshot().isEmpty() || overtakenIndex != 0;
+    }
+
+    /** The payload of the uncommitted entries, as far as they can be read without a disk. */
+    long uncommittedBytes() {
+        long bytes = 0;
+        for (long from = committed + 1; from <= lastIndex() && maybeLoad(from);) {
+            List<Entry> page = entriesForScan(from, lastIndex());
+            bytes += Replicator.payloadBytes(page);
+            from += page.size();
+        }
+        return bytes;
+    }
+
     /** Begins again at index 0, if the storage is empty and nothing is being written or applied. Returns whether it did. */
     boolean maybeClear() {
-        if (storage.lastIndex() != 0 || unstable.lastIndexOrZero() != 0 || applying != applied) {
+        if (storage.lastIndex() != 0 || unstable.lastIndexOrZero() != 0 || applying != applied
+                || isRestoring()) {
             return false;
         }
         unstable.restore(Snapshot.EMPTY);

@@ -54,7 +54,9 @@ public final class RawNode {
         raft = new Raft(config);
         async = config.asyncStorageWrites();
         previousSoft = softState();
-        previousHard = raft.hardState();
+        // If appliedIndex has raised the commit index, the first Ready saves it.
+        HardState saved = config.storage().initialState().hardState();
+        previousHard = saved.isEmpty() ? raft.hardState() : saved;
     }
 
     /**
@@ -65,7 +67,7 @@ public final class RawNode {
      * group works until it restarts, and then has no members. Empty storage does not prove that the
      * group is new, because a lost disk is empty too: call this only on the operator's request.
      *
-     * @throws IllegalStateException if storage is not empty
+     * @throws IllegalStateException if this member has an entry, a snapshot or a term
      * @throws IllegalArgumentException if there are no peers
      */
     public void bootstrap(List<Peer> peers) {
@@ -78,7 +80,10 @@ public final class RawNode {
                     "cannot bootstrap: storage is not empty, its last index is "
                             + raft.log().lastIndex());
         }
-        previousHard = HardState.EMPTY;
+        if (raft.term() != 0) { // It may have voted in that term.
+            throw new IllegalStateException(
+                    "cannot bootstrap: this member is already in term " + raft.term());
+        }
         raft.becomeFollower(1, 0);
         var changes = new ArrayList<ConfChange>(peers.size());
         var entries = new ArrayList<Entry>(peers.size());
@@ -146,8 +151,8 @@ public final class RawNode {
 
     /**
      * Puts a committed change into force. Call this when you apply the change's entry; to reject
-     * the change, do not call this. All members must decide alike. If a snapshot waits for storage,
-     * the change is older than the snapshot, so the snapshot's membership stays in force.
+     * the change, do not call this. All members must decide alike. If a leader's snapshot has
+     * overtaken the change, the snapshot's membership stays in force.
      *
      * @param change from {@link ConfChangeCodec#decode}
      * @return the membership that results from the change

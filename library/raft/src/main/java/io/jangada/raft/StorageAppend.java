@@ -46,7 +46,10 @@ public final class StorageAppend {
         return entries;
     }
 
-    /** The snapshot that replaces the log; {@link Snapshot#EMPTY} if there is none. */
+    /**
+     * The snapshot that replaces the log; {@link Snapshot#EMPTY} if there is none. Once it is durable, put it into the state machine's
+     * queue, behind each earlier {@link StorageApply}. Do so before you step {@link #done}.
+     */
     public Snapshot snapshot() {
         return snapshot;
     }

@@ -37,7 +37,8 @@ final class StorageEvents {
         }
         if (appended.snapshot().index() != 0) {
             log.unstable().stableSnapshotTo(appended.snapshot().index());
-            appliedTo(appended.snapshot().index(), 0);
+            log.appliedTo(Math.max(appended.snapshot().index(), log.applied()), 0);
+            raft.membership().maybeLeaveJoint(log.applied());
         }
     }
 
@@ -45,16 +46,11 @@ final class StorageEvents {
         if (entries.isEmpty()) {
             return;
         }
-        appliedTo(entries.getLast().index(), Entry.encodedBytes(entries));
+        raft.log().entriesAppliedTo(entries.getLast().index(), Entry.encodedBytes(entries));
+        raft.membership().maybeLeaveJoint(raft.log().applied());
         if (raft.role() instanceof Leader leading) {
-            leading.proposals().release(Replicator.payloadBytes(entries));
+            leading.proposals().release(entries);
         }
-    }
-
-    private void appliedTo(long index, long bytes) {
-        long applied = Math.max(index, raft.log().applied());
-        raft.log().appliedTo(applied, bytes);
-        raft.membership().maybeLeaveJoint(applied);
     }
 
     /**
