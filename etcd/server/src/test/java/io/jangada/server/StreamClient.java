@@ -18,6 +18,9 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
     private Runnable onReady = () -> {};
     private Runnable onCancel = () -> {};
     private Consumer<T> onAnswer = told::add;
+    private Consumer<Throwable> onFailure = failure -> {
+        throw new AssertionError(failure);
+    };
 
     public StreamClient() {
         this(Ticket.UNSCHEDULED);
@@ -62,6 +65,11 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
         onAnswer = receiver;
     }
 
+    /** Passes the error of the call to {@code receiver}, instead of failing the test. */
+    public void passErrorTo(Consumer<Throwable> receiver) {
+        onFailure = receiver;
+    }
+
     /** Disconnects. */
     public void cancel() {
         onCancel.run();
@@ -89,7 +97,7 @@ public final class StreamClient<T> extends ServerCallStreamObserver<T> {
 
     @Override
     public void onError(Throwable failure) {
-        throw new AssertionError(failure);
+        onFailure.accept(failure);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.jangada.server.internal.member.LocalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Waiting<R> {
     private static final Logger LOGGER = LoggerFactory.getLogger(Waiting.class);
+    /** How long a client keeps its place after a clean stop has begun. The rest of the stop's wait for open calls is for deleting the key. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final QueueAccess queues;
     private final EventLoop loop;
@@ -38,7 +41,7 @@ final class Waiting<R> {
     private @Nullable Place place;
     private @Nullable Predecessors predecessors;
     private boolean canceled;
-    private boolean isDraining;
+    private boolean isOutOfTime;
 
     /**
      * Must be called while the call starts.
@@ -57,10 +60,10 @@ final class Waiting<R> {
         this.expired = expired;
         this.out = out;
         out.setOnCancelHandler(() -> loop.execute(this::cancel));
-        kv.context().whenDraining(() -> loop.execute(() -> {
-            isDraining = true;
+        kv.context().whenDraining(() -> loop.schedule(() -> {
+            isOutOfTime = true;
             maybeGiveUp();
-        }));
+        }, GRACE_NANOS));
     }
 
     /** Waits for the turn of the place that is being created; any thread. */
@@ -87,7 +90,7 @@ final class Waiting<R> {
      * lock. Any other call fails only after its key is gone, because the stop waits just for calls.
      */
     private void maybeGiveUp() {
-        if (isDraining && place != null && predecessors != null && predecessors.isWaiting()) {
+        if (isOutOfTime && place != null && predecessors != null && predecessors.isWaiting()) {
             predecessors.cancel();
             leave(place, () -> loop.execute(() -> fail(EtcdError.STOPPED.exception())));
         }

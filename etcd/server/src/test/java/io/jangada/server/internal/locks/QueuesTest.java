@@ -42,6 +42,7 @@ import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.rpc.KvService;
 import io.jangada.server.internal.rpc.LeaseService;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -49,6 +50,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests calls that overtake each other in a queue, in virtual time. */
 class QueuesTest {
@@ -145,6 +148,29 @@ class QueuesTest {
 
         assertThat(again.told()).extracting(LockResponse::getKey).containsExactly(held);
         assertThat(next.told()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 0"})
+    void stoppingMemberLetsAClientWaitBriefly(int secondsToUnlock, int grantedCount) {
+        ByteString held = lock(lease()).told().get(0).getKey();
+        Context.CancellableContext drain = Context.ROOT.withCancellation();
+        var waiter = new StreamClient<LockResponse>(RequestContext.NONE.withDrain(drain));
+        List<Throwable> errors = new ArrayList<>();
+        waiter.passErrorTo(errors::add);
+        new LockService(queues).lock(waiter.context(),
+                LockRequest.newBuilder().setName(NAME).setLease(lease()).build(), waiter);
+        run();
+        StreamClient<LockResponse> next = lock(lease());
+
+        drain.close();
+        virtual.loops().runFor(Duration.ofSeconds(secondsToUnlock));
+        delete(held);
+
+        assertThat(waiter.told()).hasSize(grantedCount);
+        assertThat(errors).hasSize(1 - grantedCount)
+                .allSatisfy(error -> assertThat(error).hasMessageEndingWith("server stopped"));
+        assertThat(next.told()).hasSize(1 - grantedCount);
     }
 
     @Test

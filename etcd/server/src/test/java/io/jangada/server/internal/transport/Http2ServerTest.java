@@ -39,6 +39,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameWriter;
@@ -595,6 +596,35 @@ class Http2ServerTest {
         var _ = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, true,
                 context.newPromise());
         send(1, message(1), true);
+        calls.get(0).call.close(Status.OK, new Metadata());
+        exchange();
+
+        assertThat(calls).hasSize(1);
+        assertThat(frames).containsExactly("go away ", "ping", "go away ", "end 0 null", "ping");
+        assertThat(drained).isDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WATCH, "/etcdserverpb.Lease/LeaseKeepAlive",
+        "/etcdserverpb.KV/RangeStream", "/etcdserverpb.Maintenance/Snapshot",
+        "/v3electionpb.Election/Observe"})
+    void streamBehindTheLastGoAwayLeavesAWaitingLockAlone(String path) {
+        begin(1, headers("/v3lockpb.Lock/Lock"));
+        send(1, message(1), true);
+        var drained = ConnectionDrain.begin(server);
+        exchange();
+
+        Http2FrameWriter writer = codec.encoder().frameWriter();
+        var _ = writer.writeHeaders(context, 3, headers(path), 0, false, context.newPromise());
+        for (int i = 0; i < 2; i++) {
+            var _ = writer.writeData(context, 3, Unpooled.wrappedBuffer(message(1)), 0, false,
+                    context.newPromise());
+            var _ = writer.writeWindowUpdate(context, 3, 1, context.newPromise());
+            exchange();
+        }
+        var _ = writer.writeRstStream(context, 3, Http2Error.CANCEL.code(), context.newPromise());
+        exchange();
+        assertThat(drained).isNotDone();
         calls.get(0).call.close(Status.OK, new Metadata());
         exchange();
 
