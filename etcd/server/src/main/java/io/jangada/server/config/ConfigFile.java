@@ -127,11 +127,7 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
 
         private void add(String key, Object value) throws ConfigException {
             Optional<Flag> found = flag(key);
-            if (value instanceof Map<?, ?> section) {
-                if (found.isPresent()) {
-                    throw new ConfigException("--" + found.get().name()
-                            + " must have a single value in the configuration file, but has a nested mapping");
-                }
+            if (found.isEmpty() && value instanceof Map<?, ?> section) {
                 addAll(key + ".", section);
             } else if (SECTIONS.contains(key)) {
                 throw new ConfigException(
@@ -185,9 +181,17 @@ public record ConfigFile(Map<String, String> values, List<String> unknown) {
                 : name);
     }
 
-    private static String text(Flag flag, @Nullable Object value) {
+    private static String text(Flag flag, @Nullable Object value) throws ConfigException {
+        if (value instanceof Map<?, ?>) {
+            throw new ConfigException("--" + flag.name()
+                    + " must have a single value in the configuration file, but has a nested mapping");
+        }
         if (value instanceof List<?> several) {
-            return String.join(",", several.stream().map(one -> text(flag, one)).toList());
+            List<String> texts = new ArrayList<>();
+            for (Object one : several) {
+                texts.add(text(flag, one));
+            }
+            return String.join(",", texts);
         }
         String text = value == null ? "" : String.valueOf(value);
         return switch (flag.kind()) {

@@ -3,15 +3,16 @@ package io.jangada.server.config;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.reader.UnicodeReader;
@@ -56,10 +57,12 @@ final class GoYaml {
 
     private static @Nullable Object first(String text) {
         LoaderOptions limits = new LoaderOptions();
+        limits.setMaxAliasesForCollections(Integer.MAX_VALUE); // YamlDocument limits what they expand to.
         DumperOptions unused = new DumperOptions();
-        Iterator<Object> documents = new Yaml(new SafeConstructor(limits), new Representer(unused),
-                unused, limits, new AsWritten()).loadAll(text).iterator();
-        return documents.hasNext() ? documents.next() : null;
+        YamlDocument document = new YamlDocument(limits);
+        Iterator<Node> roots = new Yaml(document, new Representer(unused), unused, limits,
+                new AsWritten()).composeAll(new StringReader(text)).iterator();
+        return roots.hasNext() ? document.build(roots.next()) : null;
     }
 
     /** The error in {@code malformed}, on one line. */

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -289,6 +291,52 @@ class ConfigFileTest {
         assertThatThrownBy(() -> ConfigFile.read(folder)).isInstanceOf(ConfigException.class)
                 .hasMessageEndingWith("cannot be read: "
                         + (OS.WINDOWS.isCurrentOs() ? "permission denied" : "Is a directory"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            socket-options: &a {b: *a} | line 2: the anchor &a contains itself
+            cipher-suites: &a [*a]     | line 2: the anchor &a contains itself
+            b: &a {<<: *a}             | line 2: the anchor &a contains itself
+            ? &a [*a]                  | line 2: the anchor &a contains itself
+            max-txn-ops: !!int ten     | line 2: max-txn-ops has the tag !!int,
+            enable-pprof: !!bool maybe | line 2: enable-pprof has the tag !!bool,
+            name: !!map abc            | line 2: name has the tag !!map,
+            name: !!str [a]            | line 2: name has the tag !!str,
+            name: !!null abc           | line 2: name has the tag !!null,
+            name: !!binary "%"         | line 2: name has the tag !!binary,
+            name: !env NAME            | line 2: name has the tag !env,
+            cipher-suites: [{a: b}]    | --cipher-suites must have a single value
+            """)
+    void wrongAliasOrTagIsNamed(String line, String words) {
+        assertThatThrownBy(() -> values("data-dir: d\n" + line)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining(words);
+    }
+
+    @Test
+    void fittingTagsAndManyAliasesAreAccepted() throws Exception {
+        String aliases = IntStream.range(0, 200).mapToObj(i -> "k" + i + ": *tls\n")
+                .collect(Collectors.joining());
+
+        assertThat(values("""
+                name: !!binary YWJj
+                max-txn-ops: !!int "0x10"
+                initial-cluster-token: !!timestamp 2020-01-01
+                client-transport-security: &tls {auto-tls: !!bool true}
+                peer-transport-security: {<<: *tls}
+                """ + aliases).given()).isEqualTo(Map.of("name", "abc", "max-txn-ops", "16",
+                "initial-cluster-token", "2020-01-01", "auto-tls", "true", "peer-auto-tls", "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"24 | [*a, *a]", "200 | [*a]"})
+    void aliasesMayNotExpandWithoutBound(int levels, String level) {
+        String yaml = "a0: &a0 x\n" + IntStream.range(0, levels)
+                .mapToObj(i -> "a%d: &a%<d %s\n".formatted(i + 1, level.replace("a", "a" + i)))
+                .collect(Collectors.joining());
+
+        assertThatThrownBy(() -> values(yaml)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("with its aliases expanded, the file has more than");
     }
 
     private String file(String yaml) throws Exception {
