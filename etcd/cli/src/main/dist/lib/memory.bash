@@ -89,8 +89,11 @@ size_heap() {
   $is_own || memory=$((available < SHARE_MAX ? available : SHARE_MAX))
   if user_size MaxHeapSize; then
     heap=$kib
-  elif user_has MaxRAMPercentage && [[ $value =~ ^[0-9]+ ]]; then
-    heap=$((available * 10#${BASH_REMATCH[0]} / 100))
+  elif user_has MaxRAMPercentage && [[ $value =~ ^([0-9]*)[.]?([0-9]{0,3}) ]]; then
+    value=${BASH_REMATCH[2]}000
+    heap=$((available * 10#${BASH_REMATCH[1]}${value:0:3} / 100000))
+    kib=$((available < 256 * MIB ? available / 2 : 128 * MIB)) # No percentage gives less (HotSpot: Arguments::set_heap_size).
+    heap=$((heap > kib ? heap : kib))
   elif user_has MaxRAMFraction && [[ $value =~ ^[1-9][0-9]*$ ]]; then
     heap=$((available / value))
   elif user_has MinRAMPercentage || user_has ErgoHeapSizeLimit; then

@@ -52,7 +52,7 @@ classify() {
   case "$1" in
     -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC | -XX:+AggressiveHeap)
       kind=collector value=${1#-XX:+} ;;
-    -Xshare:auto) kind=other value="" ;;
+    # The JVM refuses an AOT cache beside any -Xshare, even the default.
     -Xshare:* | -XX:SharedArchiveFile=* | -XX:SharedClassListFile=* | -XX:DumpLoadedClassList=* | -XX:ArchiveClassesAtExit=* | \
       -XX:+AutoCreateSharedArchive | -XX:+RecordDynamicDumpInfo | -XX:AOTCache=* | -XX:AOTCacheOutput=* | -XX:AOTConfiguration=* | \
       -XX:AOTMode=off | -XX:AOTMode=record | -XX:AOTMode=create)

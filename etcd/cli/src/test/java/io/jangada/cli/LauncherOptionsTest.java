@@ -118,6 +118,15 @@ class LauncherOptionsTest {
                 .contains("-Djava.library.path=/own:" + launcher.file("lib/native"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"12.5, 1048576", "25., 2097152", "0.5, 131072", "0, 131072"})
+    void percentageMayHaveAFraction(String percent, int heapKib) {
+        launcher.with("JANGADA_MEMORY", "8g").with("JAVA_TOOL_OPTIONS",
+                "-XX:MaxRAMPercentage=" + percent);
+
+        assertThat(launcher.options("etcd")).contains("-Xmx" + heapKib + "k");
+    }
+
     @Test
     void recordedClassesYieldToTheUsersSharingAndLog() throws IOException {
         launcher.train();
@@ -127,6 +136,8 @@ class LauncherOptionsTest {
                 .doesNotContain("-Xlog:all=off:stdout")
                 .anyMatch(word -> word.contains("AOTCache="));
         assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Xshare:off").options("etcd"))
+                .noneMatch(word -> word.contains("AOTCache="));
+        assertThat(launcher.with("JAVA_TOOL_OPTIONS", "-Xshare:auto").options("etcd"))
                 .noneMatch(word -> word.contains("AOTCache="));
     }
 }
