@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that our commands print the same and exit with the same code as etcdctl 3.7.1, against the same server.
+ * Tests that our commands print the same and exit with the same code as etcdctl 3.7.5, against the same server.
  * {@code -Djangada.etcdctl=PATH} records the transcript again with that program.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs Unix paths in URLs")

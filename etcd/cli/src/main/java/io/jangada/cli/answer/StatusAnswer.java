@@ -67,7 +67,6 @@ public record StatusAnswer(List<Of> members) implements Answer {
                     .unsigned("Leader", status.getLeader())
                     .field("IsLearner", status.getIsLearner())
                     .unsigned("RaftIndex", status.getRaftIndex())
-                    .unsigned("RaftTerm", status.getRaftTerm())
                     .unsigned("RaftAppliedIndex", status.getRaftAppliedIndex())
                     .field("Errors", "[" + String.join(" ", status.getErrorsList()) + "]")
                     .quoted("Endpoint", member.endpoint())

@@ -4,7 +4,7 @@ package io.jangada.server.config;
 /** The versions that this server reports to etcd's clients and tools. */
 public final class Versions {
     /** The version of etcd whose API this server has. */
-    public static final String ETCD = "3.7.1";
+    public static final String ETCD = "3.7.5";
     /** The version of the API, in the form of etcd's programs. */
     public static final String API = "3.7";
     /** The version of the cluster. */
