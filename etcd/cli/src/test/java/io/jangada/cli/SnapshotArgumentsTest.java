@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what the commands for snapshot files say about a directory. */
+/** Tests what the commands for snapshot files say about a directory or a pipe. */
 class SnapshotArgumentsTest {
     @ParameterizedTest
     @ValueSource(strings = {"snapshot status", "snapshot verify", "snapshot restore", "hashkv"})
@@ -30,6 +33,18 @@ class SnapshotArgumentsTest {
                 Files.createDirectories(folder.resolve("etcd/member/snap")).resolve("db"));
         assertThat(refusal(command, folder.resolve("etcd"))).contains(database.toString());
         assertThat(refusal(command, folder)).contains("is a directory, not a snapshot file");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mkfifo")
+    void pipeIsNotTakenForATruncatedSnapshot(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+        for (String command : List.of("snapshot status", "snapshot verify", "hashkv",
+                "snapshot restore --data-dir=" + folder.resolve("new"))) {
+            assertThat(refusal(command, pipe)).contains("is a pipe", "regular file");
+        }
     }
 
     private static String refusal(String command, Path path) {

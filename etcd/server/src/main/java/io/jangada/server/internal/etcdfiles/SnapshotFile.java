@@ -11,9 +11,11 @@ import io.jangada.server.backup.SnapshotStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -65,6 +67,10 @@ public final class SnapshotFile implements AutoCloseable {
 
     private static FileChannel opened(Path path) throws IOException {
         try {
+            if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+                throw new SnapshotRefusedException(path + " is a pipe or a device, but a snapshot"
+                        + " must be a regular file: write the snapshot to a file first");
+            }
             return FileChannel.open(path, StandardOpenOption.READ);
         } catch (NoSuchFileException missing) {
             throw new SnapshotRefusedException("there is no file " + path, missing);
