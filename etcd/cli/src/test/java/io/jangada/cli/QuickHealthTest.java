@@ -19,6 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The small client confirms health, and leaves everything else to the command. */
@@ -82,6 +84,17 @@ class QuickHealthTest {
             assertThat(quick(url.replace("127.0.0.1", "localhost"), withTls(own, own)))
                     .isEqualTo(UNDECIDED);
         }
+    }
+
+    /* The pipe has no writer, so an attempt to read it would never end. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mkfifo")
+    void pipeIsLeftToTheCommand(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+        assertThat(quick(server.endpoint().replace("http", "https"),
+                "endpoint health --cacert=" + pipe)).isEqualTo(UNDECIDED);
     }
 
     private static String withTls(PeerTls trusted, PeerTls shown) {

@@ -12,6 +12,7 @@ import io.jangada.toolclient.connection.ClientTls;
 import io.jangada.toolclient.connection.Connecting;
 import io.jangada.toolclient.connection.Credentials;
 import io.jangada.toolclient.connection.EtcdClient;
+import io.jangada.toolclient.connection.HttpsProxy;
 import io.jangada.toolclient.connection.MessageSizes;
 import io.jangada.toolclient.connection.Refusals;
 import io.jangada.toolclient.output.CommandFailure;
@@ -108,11 +109,20 @@ public final class ClientOptions {
      * @throws CommandFailure if the format, a TLS file or the user is invalid, or the server refuses a request
      */
     public int run(Work work) throws IOException, InterruptedException {
+        return run(work, new HttpsProxy(System.getenv()));
+    }
+
+    /** Like {@link #run(Work)}, but ignores HTTPS_PROXY. For commands that run beside the members, or need that proxy only for S3. */
+    public int runWithoutProxy(Work work) throws IOException, InterruptedException {
+        return run(work, HttpsProxy.NONE);
+    }
+
+    private int run(Work work, HttpsProxy proxy) throws IOException, InterruptedException {
         if (debug) {
             Logging.showEverything();
         }
         var printer = printer(System.out);
-        try (EtcdClient etcd = connect()) {
+        try (EtcdClient etcd = connect(proxy)) {
             return run(work, etcd, printer);
         }
     }
@@ -160,7 +170,7 @@ public final class ClientOptions {
         return isPlain && addresses.size() == endpoints().size() ? addresses : List.of();
     }
 
-    private EtcdClient connect() {
+    private EtcdClient connect(HttpsProxy proxy) {
         try {
             return new EtcdClient(
                     discovery.endpoints(endpoints()),
@@ -168,7 +178,7 @@ public final class ClientOptions {
                             (dialTimeout.isZero() ? commandTimeout : dialTimeout).toMillis(),
                             Math.max(1, keepaliveTime.toMillis()),
                             Math.max(1, keepaliveTimeout.toMillis()),
-                            MessageSizes.of(requestBytesMax, responseBytesMax)),
+                            MessageSizes.of(requestBytesMax, responseBytesMax), proxy),
                     token.isEmpty()
                             ? Passwords.credentials(user, password)
                             : new Credentials("", "", token));

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.toolclient.connection;
 
+import com.google.common.net.HostAndPort;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -18,7 +19,9 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,9 +83,20 @@ public final class ClientTls {
     }
 
     /** The endpoint for requests over HTTP/1.1; empty if it is a Unix socket, or has no host and port. */
-    Optional<HttpSource> http(String endpoint) {
+    Optional<HttpSource> http(String endpoint, HttpsProxy proxy) {
         return tcpAddress(endpoint).map(address -> new HttpSource(address,
-                isEncrypted(scheme(endpoint)) ? withoutHttp2() : null));
+                isEncrypted(scheme(endpoint)) ? withoutHttp2() : null, proxy));
+    }
+
+    /** The host and the port that gRPC dials; empty for a Unix socket, or if the endpoint is malformed. */
+    static Optional<HostAndPort> hostAndPort(String endpoint) {
+        try {
+            return scheme(endpoint).startsWith("unix")
+                    ? Optional.empty()
+                    : Optional.of(HostAndPort.fromString(address(endpoint)).withDefaultPort(443));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     /** The address of an endpoint; empty unless it is only a host and a port. */
@@ -96,9 +110,18 @@ public final class ClientTls {
         return isEncrypted(scheme(endpoint));
     }
 
-    /** Reads the files for a connection without gRPC and Netty. */
+    /**
+     * Reads the files for a connection without gRPC and Netty.
+     *
+     * @throws IOException also for a pipe, whose content must remain for the next attempt
+     */
     public SSLContext smallContext() throws IOException {
         requirePair();
+        for (String file : List.of(authority, certificate, key)) {
+            if (!file.isEmpty() && !Files.isRegularFile(Path.of(file))) {
+                throw new IOException(file + " is not a regular file");
+            }
+        }
         return ClientContext.forJdk(authority, certificate, key, takesEveryone);
     }
 

@@ -14,9 +14,10 @@ import java.util.concurrent.TimeUnit;
  * @param keepaliveMillis between pings on a connection in use
  * @param keepaliveTimeoutMillis a connection is closed after this time without an answer to a ping
  * @param sizes limits for messages
+ * @param proxy chooses the endpoints to reach through a proxy
  */
 public record Connecting(ClientTls tls, long requestTimeoutMillis, long dialTimeoutMillis,
-        long keepaliveMillis, long keepaliveTimeoutMillis, MessageSizes sizes) {
+        long keepaliveMillis, long keepaliveTimeoutMillis, MessageSizes sizes, HttpsProxy proxy) {
 
     /** A timeline comes in the trailers of its call. */
     private static final int METADATA_BYTES_MAX = 64 << 10;
@@ -27,7 +28,13 @@ public record Connecting(ClientTls tls, long requestTimeoutMillis, long dialTime
     /** Settings without TLS, with the same timeout for everything. */
     public static Connecting plain(long timeoutMillis) {
         return new Connecting(new ClientTls(), timeoutMillis, timeoutMillis, KEEPALIVE_MILLIS,
-                KEEPALIVE_TIMEOUT_MILLIS, MessageSizes.DEFAULT);
+                KEEPALIVE_TIMEOUT_MILLIS, MessageSizes.DEFAULT, HttpsProxy.NONE);
+    }
+
+    /** Whether connections to {@code endpoint} go through the proxy. */
+    boolean isProxied(String endpoint) {
+        return ClientTls.hostAndPort(endpoint)
+                .filter(member -> proxy.carries(member.getHost(), member.getPort())).isPresent();
     }
 
     /** A connection that is opened when it is first used. */
@@ -37,7 +44,11 @@ public record Connecting(ClientTls tls, long requestTimeoutMillis, long dialTime
 
     /** The same, to be finished by the caller. It does not check the size of requests. */
     ManagedChannelBuilder<?> prepare(String endpoint) {
-        return tls.prepare(endpoint).maxInboundMessageSize(sizes.responseBytesMax())
+        ManagedChannelBuilder<?> builder = tls.prepare(endpoint);
+        if (proxy.isSet()) { // Otherwise, the JVM's properties may name a proxy.
+            builder.proxyDetector(proxy);
+        }
+        return builder.maxInboundMessageSize(sizes.responseBytesMax())
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .keepAliveTime(keepaliveMillis, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(keepaliveTimeoutMillis, TimeUnit.MILLISECONDS);

@@ -89,7 +89,7 @@ public final class EtcdClient implements AutoCloseable {
         return new EtcdClient(endpoints,
                 new Connecting(tls, connecting.requestTimeoutMillis(),
                         connecting.dialTimeoutMillis(), connecting.keepaliveMillis(),
-                        connecting.keepaliveTimeoutMillis(), connecting.sizes()),
+                        connecting.keepaliveTimeoutMillis(), connecting.sizes(), connecting.proxy()),
                 other);
     }
 
@@ -121,7 +121,7 @@ public final class EtcdClient implements AutoCloseable {
 
     /** The body of the response to an HTTP GET of {@code path}; empty unless it comes in time, with the status 200. */
     public Optional<String> get(String endpoint, String path) {
-        return connecting.tls().http(endpoint).flatMap(
+        return connecting.tls().http(endpoint, connecting.proxy()).flatMap(
                 source -> source.get(path, loops, connecting.requestTimeoutMillis()));
     }
 
@@ -195,7 +195,7 @@ public final class EtcdClient implements AutoCloseable {
             return switch (plain(endpoint).getState(false)) {
                 case READY -> Optional.of(report(plain(endpoint), ReportService.LEVELS));
                 // A member that has never served keeps gRPC waiting, but answers HTTP/1.1.
-                case CONNECTING -> connecting.tls().http(endpoint).flatMap(source -> source
+                case CONNECTING -> connecting.tls().http(endpoint, connecting.proxy()).flatMap(source -> source
                         .get(ReportService.PATH, loops, connecting.dialTimeoutMillis()));
                 case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> Optional.empty();
             };
@@ -301,7 +301,9 @@ public final class EtcdClient implements AutoCloseable {
         return channels.entrySet().stream()
                 .filter(one -> one.getValue()
                         .getState(false) == ConnectivityState.TRANSIENT_FAILURE)
-                .map(one -> "cannot connect to " + one.getKey() + ": " + reason(one.getValue()))
+                .map(one -> "cannot connect to " + one.getKey()
+ + (connecting.isProxied(one.getKey()) ? " through HTTPS_PROXY: " : ": ")
+ + reason(one.getValue()))
                 .toList();
     }
 

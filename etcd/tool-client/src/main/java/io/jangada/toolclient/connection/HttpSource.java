@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.toolclient.connection;
 
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,12 +20,15 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
@@ -34,28 +38,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address has the host and the port
  * @param tls null for a port without TLS
+ * @param proxy may provide a tunnel to the port
  */
-record HttpSource(URI address, @Nullable SslContext tls) {
+record HttpSource(URI address, @Nullable SslContext tls, HttpsProxy proxy) {
 
     private static final int BODY_BYTES_MAX = 1 << 20;
 
     /** The body of the answer to a GET of {@code path}; empty unless it comes in time, with the status 200. Blocks. */
     Optional<String> get(String path, ClientLoops loops, long timeoutMillis) {
         CompletableFuture<Optional<String>> body = new CompletableFuture<>();
-        String host = address.getHost().replaceAll("[\\[\\]]", "");
+        HttpConnectProxiedSocketAddress tunnel;
+        try {
+            tunnel = proxy.proxyFor(InetSocketAddress.createUnresolved(host(), address.getPort()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
         Channel connection = loops.bootstrap().handler(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {
-                if (tls != null) {
-                    channel.pipeline().addLast(
-                            checkingName(tls.newHandler(channel.alloc(), host, address.getPort())));
+                if (tunnel == null) {
+                    ask(channel, path, body);
+                } else {
+                    openTunnel(channel, tunnel, () -> ask(channel, path, body));
                 }
-                channel.pipeline().addLast(new HttpClientCodec(),
-                        new HttpContentDecompressor(BODY_BYTES_MAX),
-                        new HttpObjectAggregator(BODY_BYTES_MAX),
-                        new Exchange(address.getAuthority(), path, body));
             }
-        }).connect(new InetSocketAddress(host, address.getPort())).channel();
+        }).connect(tunnel == null
+                ? new InetSocketAddress(host(), address.getPort())
+                : tunnel.getProxyAddress()).channel();
         var _ = connection.closeFuture()
                 .addListener(_ -> body.complete(Optional.empty()));
         try {
@@ -66,6 +75,46 @@ record HttpSource(URI address, @Nullable SslContext tls) {
         }
     }
 
+    private String host() {
+        return address.getHost().replaceAll("[\\[\\]]", "");
+    }
+
+    private void openTunnel(Channel channel, HttpConnectProxiedSocketAddress tunnel,
+            Runnable whenOpen) {
+        FullHttpRequest request = request(HttpMethod.CONNECT, address.getAuthority());
+        if (tunnel.getUsername() != null) {
+            request.headers().set(HttpHeaderNames.PROXY_AUTHORIZATION,
+                    "Basic " + Base64.getEncoder().encodeToString(
+                            (tunnel.getUsername() + ":" + tunnel.getPassword())
+                                    .getBytes(StandardCharsets.UTF_8)));
+        }
+        channel.pipeline().addLast(new HttpClientCodec(), new HttpObjectAggregator(BODY_BYTES_MAX),
+                new Exchange(request, _ -> {
+                    channel.pipeline().toMap().values().forEach(channel.pipeline()::remove);
+                    whenOpen.run();
+                }));
+    }
+
+    private void ask(Channel channel, String path, CompletableFuture<Optional<String>> body) {
+        if (tls != null) {
+            channel.pipeline().addLast(
+                    checkingName(tls.newHandler(channel.alloc(), host(), address.getPort())));
+        }
+        FullHttpRequest request = request(HttpMethod.GET, path);
+        request.headers().set(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP);
+        channel.pipeline().addLast(new HttpClientCodec(),
+                new HttpContentDecompressor(BODY_BYTES_MAX),
+                new HttpObjectAggregator(BODY_BYTES_MAX),
+                new Exchange(request, text -> body.complete(Optional.of(text))));
+    }
+
+    private FullHttpRequest request(HttpMethod method, String target) {
+        FullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, target,
+                Unpooled.EMPTY_BUFFER);
+        request.headers().set(HttpHeaderNames.HOST, address.getAuthority());
+        return request;
+    }
+
     private static SslHandler checkingName(SslHandler handler) {
         SSLParameters parameters = handler.engine().getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -73,17 +122,21 @@ record HttpSource(URI address, @Nullable SslContext tls) {
         return handler;
     }
 
-    /** Sends the request, and passes on the body of its answer. */
+    /** Sends the request, and passes on the body of its answer. Closes the connection unless the status is 200. */
     private static final class Exchange extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final FullHttpRequest request;
-        private final CompletableFuture<Optional<String>> body;
+        private final Consumer<String> onBody;
 
-        Exchange(String authority, String path, CompletableFuture<Optional<String>> body) {
-            this.body = body;
-            request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path,
-                    Unpooled.EMPTY_BUFFER);
-            request.headers().set(HttpHeaderNames.HOST, authority)
-                    .set(HttpHeaderNames.ACCEPT_ENCODING, HttpHeaderValues.GZIP);
+        Exchange(FullHttpRequest request, Consumer<String> onBody) {
+            this.request = request;
+            this.onBody = onBody;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            if (context.channel().isActive()) { // In a tunnel.
+                channelActive(context);
+            }
         }
 
         @Override
@@ -93,14 +146,16 @@ record HttpSource(URI address, @Nullable SslContext tls) {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
-            body.complete(response.status().equals(HttpResponseStatus.OK)
-                    ? Optional.of(response.content().toString(StandardCharsets.UTF_8))
-                    : Optional.empty());
+            if (response.status().equals(HttpResponseStatus.OK)) {
+                onBody.accept(response.content().toString(StandardCharsets.UTF_8));
+            } else {
+                var _ = context.close();
+            }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-            body.complete(Optional.empty());
+            var _ = context.close();
         }
     }
 }

@@ -67,7 +67,7 @@ final class BackupRunCommand implements Callable<Integer> {
                     "--keep is " + keep + ", but must be at least --snapshot-interval, which is "
                             + snapshotInterval);
         }
-        return source.run((client, _) -> {
+        return source.runWithoutProxy((client, _) -> {
             try (Destination destination = options.openToWrite(dest)) {
                 run(new Backup(client,
                         new ChainFiles(destination, new Progress(System.out::println)), settings),

@@ -66,7 +66,7 @@ record Members(ClientOptions client, List<String> peerUrls) {
 
     private void call(String purpose, Consumer<EtcdClient> work) {
         try {
-            client.run((etcd, _) -> work.accept(etcd));
+            client.runWithoutProxy((etcd, _) -> work.accept(etcd));
         } catch (IOException | CommandFailure failed) {
             throw CommandFailure.error("cannot " + purpose + ": " + failed.getMessage());
         } catch (InterruptedException _) {

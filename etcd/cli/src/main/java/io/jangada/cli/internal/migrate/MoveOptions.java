@@ -41,7 +41,7 @@ final class MoveOptions {
         if (!Files.isDirectory(tempDir)) {
             throw CommandFailure.badArguments("--temp-dir " + tempDir + " is not a directory");
         }
-        return source.run((from, _) -> {
+        return source.runWithoutProxy((from, _) -> {
             try (EtcdClient to = target.connectToCopy(from, members)) {
                 Move move = Move.of(from, to, tempDir, System.out::println);
                 move.run(() -> work.accept(move));

@@ -95,7 +95,7 @@ public final class UndoCommand implements Callable<Integer> {
                 : new KubernetesNamespace(key, namespaceName);
         Progress progress = new Progress(StandardError::say);
         Path temp = tempDir.path();
-        return client.run((etcd, _) -> {
+        return client.runWithoutProxy((etcd, _) -> {
             try (Destination destination = backup == null ? null : destinations.open(backup)) {
                 Undo undo = namespace == null
                         ? new Undo(etcd, new Range(keys.key(), keys.end()), temp, progress,

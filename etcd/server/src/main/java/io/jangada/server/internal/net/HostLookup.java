@@ -5,13 +5,16 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
+import io.grpc.ProxyDetector;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -60,18 +63,20 @@ public final class HostLookup extends NameResolverProvider {
         return new Lookup(
                 InetSocketAddress.createUnresolved(address.substring(0, colon),
                         Integer.parseInt(address.substring(colon + 1))),
-                Objects.requireNonNull(args.getOffloadExecutor(),
+                args.getProxyDetector(), Objects.requireNonNull(args.getOffloadExecutor(),
                         "internal error: the gRPC channel has no offload executor for DNS lookups; please report this bug"));
     }
 
     /** The resolver of one channel. The channel calls it from one thread at a time. */
     private static final class Lookup extends NameResolver {
         private final InetSocketAddress at;
+        private final ProxyDetector proxies;
         private final Executor blocking;
         private @Nullable Listener2 listener;
 
-        Lookup(InetSocketAddress at, Executor blocking) {
+        Lookup(InetSocketAddress at, ProxyDetector proxies, Executor blocking) {
             this.at = at;
+            this.proxies = proxies;
             this.blocking = blocking;
         }
 
@@ -97,17 +102,22 @@ public final class HostLookup extends NameResolverProvider {
         private void resolve(Listener2 to) {
             try {
                 to.onResult(ResolutionResult.newBuilder()
-                        .setAddressesOrError(StatusOr.fromValue(Arrays
-                                .stream(InetAddress.getAllByName(at.getHostString()))
-                                .map(one -> new EquivalentAddressGroup(
-                                        new InetSocketAddress(one, at.getPort())))
-                                .toList()))
-                        .build());
-            } catch (UnknownHostException unknown) {
+                        .setAddressesOrError(StatusOr.fromValue(addresses())).build());
+            } catch (IOException unknown) {
                 to.onError(Status.UNAVAILABLE
                         .withDescription("unknown host " + at.getHostString())
                         .withCause(unknown));
             }
+        }
+
+        private List<EquivalentAddressGroup> addresses() throws IOException {
+            SocketAddress tunnel = proxies.proxyFor(at);
+            if (tunnel != null) {
+                return List.of(new EquivalentAddressGroup(tunnel));
+            }
+            return Arrays.stream(InetAddress.getAllByName(at.getHostString()))
+                    .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, at.getPort())))
+                    .toList();
         }
 
         @Override
