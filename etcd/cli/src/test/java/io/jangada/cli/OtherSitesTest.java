@@ -37,68 +37,75 @@ class OtherSitesTest {
     private static final String WEB_SOCKET = "GET /v3/watch HTTP/1.1\r\nHost: 127.0.0.1\r\n" + OTHER
             + "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
             + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
+    /** A browser speaks HTTP/2 over TLS, and so can send a gRPC call. It asks first, since the type is not a simple one. */
+    private static final String PREFLIGHT = "OPTIONS /etcdserverpb.KV/Put HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+            + OTHER + "Access-Control-Request-Headers: content-type\r\n\r\n";
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
     @Test
-    void byDefaultAnyPageWritesAndReads() throws Exception {
+    void byDefaultAPageNeitherWritesNorReads() throws Exception {
         try (ServerHere server = new ServerHere(folder)) {
+            assertThat(send(server, put("127.0.0.1"))).contains(" 403 ").doesNotContain(MAY_READ);
+            assertThat(send(server, put("other.example"))).contains(" 421 ");
+            assertThat(send(server, WEB_SOCKET)).contains(" 403 ");
+            assertThat(send(server, PREFLIGHT)).contains(" 403 ").doesNotContain(MAY_READ);
+            for (String path : List.of("/metrics", "/debug/vars", "/console/api/member")) {
+                String get = "GET " + path + " HTTP/1.1\r\nAccept-Language: en\r\nHost: ";
+                assertThat(send(server, get + "127.0.0.1\r\n" + OTHER + "\r\n")).contains(" 403 ");
+                assertThat(send(server, get + "other.example\r\n\r\n")).contains(" 421 ");
+                assertThat(send(server, get + "localhost:8080\r\n\r\n")).contains(" 200 ")
+                        .doesNotContain(MAY_READ);
+            }
+            assertThat(server.output("get", "k")).isEmpty();
+        }
+    }
+
+    @Test
+    void corsAllowsOnlyItsOrigins() throws Exception {
+        try (ServerHere server = new ServerHere(folder, "--cors=https://own.example")) {
+            assertThat(send(server, put("127.0.0.1"))).contains(" 403 ").doesNotContain(MAY_READ);
+            assertThat(server.output("get", "k")).isEmpty();
+            assertThat(send(server,
+                    put("127.0.0.1").replace("http://other.example", "https://own.example")))
+                    .contains(" 200 ", MAY_READ + ": https://own.example");
+        }
+    }
+
+    @Test
+    void corsMayAllowEveryPageButUsersStillStopIt() throws Exception {
+        try (ServerHere server = new ServerHere(folder, "--cors=*")) {
             assertThat(send(server, put("127.0.0.1"))).contains(" 200 ", MAY_READ + ": *");
             assertThat(send(server, put("other.example"))).contains(" 200 ");
             assertThat(send(server, WEB_SOCKET)).contains(" 101 ");
-            assertThat(server.output("get", "k")).isEqualTo("k\nv\n");
+            assertThat(send(server, PREFLIGHT)).contains(MAY_READ + ": *", "content-type,");
+            server.output("del", "k");
+            server.addRoot();
+
+            assertThat(send(server, put("127.0.0.1"))).contains(" 400 ");
+            assertThat(server.output("--user=root:r", "get", "k")).isEmpty();
         }
     }
 
     @Test
-    void corsHidesTheAnswerButThePutHappens() throws Exception {
-        try (ServerHere server = new ServerHere(folder, "--cors=https://own.example")) {
-            assertThat(send(server, put("127.0.0.1"))).contains(" 200 ").doesNotContain(MAY_READ);
-            assertThat(send(server, WEB_SOCKET)).contains(" 403 ");
-            assertThat(server.output("get", "k")).isEqualTo("k\nv\n");
-        }
-    }
-
-    @Test
-    void hostWhitelistStopsOnlyOtherNames() throws Exception {
-        try (ServerHere server = new ServerHere(folder, "--host-whitelist=127.0.0.1")) {
-            assertThat(send(server, put("other.example"))).contains(" 421 ");
-            assertThat(server.output("get", "k")).isEmpty();
-            assertThat(send(server, put("127.0.0.1"))).contains(" 200 ", MAY_READ + ": *");
+    void hostWhitelistAllowsOnlyItsNames() throws Exception {
+        try (ServerHere server = new ServerHere(folder,
+                "--host-whitelist=127.0.0.1,other.example")) {
+            assertThat(send(server, put("third.example"))).contains(" 421 ");
+            assertThat(send(server, put("127.0.0.1"))).contains(" 403 ");
+            assertThat(send(server, put("other.example"))).contains(" 200 ");
         }
     }
 
     @Test
     void withoutTheGatewayThereIsNothingToCall() throws Exception {
-        try (ServerHere server = new ServerHere(folder, "--enable-grpc-gateway=false")) {
+        try (ServerHere server = new ServerHere(folder, "--enable-grpc-gateway=false",
+                "--cors=*")) {
             assertThat(send(server, put("127.0.0.1"))).contains(" 404 ");
             assertThat(send(server, WEB_SOCKET)).contains(" 404 ");
             assertThat(server.output("get", "k")).isEmpty();
-        }
-    }
-
-    /** A browser speaks HTTP/2 over TLS, and so can send a gRPC call. It asks first, since the type is not a simple one. */
-    @Test
-    void onlyCorsKeepsAPageFromSendingGrpc() throws Exception {
-        String preflight = "OPTIONS /etcdserverpb.KV/Put HTTP/1.1\r\nHost: 127.0.0.1\r\n" + OTHER
-                + "Access-Control-Request-Headers: content-type\r\n\r\n";
-        try (ServerHere server = new ServerHere(folder, "--enable-grpc-gateway=false")) {
-            assertThat(send(server, preflight)).contains(MAY_READ + ": *", "content-type,");
-        }
-        try (ServerHere server = new ServerHere(folder, "--cors=https://own.example")) {
-            assertThat(send(server, preflight)).doesNotContain(MAY_READ);
-        }
-    }
-
-    @Test
-    void usersStopAPageWithoutAPassword() throws Exception {
-        try (ServerHere server = new ServerHere(folder)) {
-            server.addRoot();
-
-            assertThat(send(server, put("127.0.0.1"))).contains(" 400 ");
-            assertThat(server.output("--user=root:r", "get", "k")).isEmpty();
         }
     }
 
@@ -110,6 +117,7 @@ class OtherSitesTest {
         PeerTls own = authority.mutual("root", "127.0.0.1");
         String url = "https://127.0.0.1:" + FreePorts.reserve(1).getFirst();
         try (ServerHere server = new ServerHere(folder.resolve("data"), "--client-cert-auth",
+                "--cors=*",
                 "--listen-client-urls=" + url, "--advertise-client-urls=" + url,
                 "--cert-file=" + own.certificateFile(), "--key-file=" + own.keyFile(),
                 "--trusted-ca-file=" + authority.file())) {

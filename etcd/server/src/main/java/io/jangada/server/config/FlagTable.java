@@ -93,8 +93,8 @@ public final class FlagTable {
             self-signed-cert-validity | unsigned | 1 | used | Validity of self-signed certificates, in years.
             peer-crl-file | string | | used | Peer certificate revocation list (DER or PEM).
             cipher-suites | string | | used | Comma-separated TLS 1.2 cipher suites to allow, named as in etcd and Go. TLS 1.3 suites are always enabled.
-            cors | string | * | used | Comma-separated origins allowed by CORS; * allows all.
-            host-whitelist | string | * | used | Comma-separated names allowed in the Host header of plaintext HTTP requests; * allows all.
+            cors | string | | used | Comma-separated origins of other sites whose pages may send requests; * allows all.
+            host-whitelist | string | | used | Comma-separated names allowed in the Host header of plaintext HTTP requests; * allows all. By default, only browsers on loopback are restricted.
             tls-min-version | string | TLS1.2 | used | Minimum TLS version: TLS1.2 or TLS1.3.
             tls-max-version | string | | used | Maximum TLS version: TLS1.2 or TLS1.3.
             # Auth

@@ -12,8 +12,9 @@ import java.util.TreeSet;
  *
  * @param listenClientHttpUrls URLs for HTTP clients; if there are any, the client URLs serve only gRPC
  * @param listenMetricsUrls additional URLs for metrics and health
- * @param corsOrigins origins whose pages may read answers; {@code *} for all
- * @param hostWhitelist host names that requests may use; {@code *} for all
+ * @param corsOrigins other origins whose pages may send requests; {@code *} for all
+ * @param hostWhitelist host names that requests without TLS may use; {@code *} for all. If it is empty, programs may use any name, but
+ *     browsers reach a loopback address only by an IP address or as localhost
  * @param gateway whether there is a JSON API
  * @param extensiveMetrics whether the metrics include the duration of calls
  * @param console what the web console offers
@@ -22,9 +23,9 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
         Set<String> corsOrigins, Set<String> hostWhitelist, boolean gateway,
         boolean extensiveMetrics, ConsoleMode console) {
 
-    /** All hosts and origins, the JSON API, and no additional URLs. */
-    public static final HttpConfig DEFAULT = new HttpConfig(List.of(), List.of(), Set.of("*"),
-            Set.of("*"), true, false, ConsoleMode.READ_ONLY);
+    /** No pages of other sites, the JSON API, and no additional URLs. */
+    public static final HttpConfig DEFAULT = new HttpConfig(List.of(), List.of(), Set.of(),
+            Set.of(), true, false, ConsoleMode.READ_ONLY);
 
     public HttpConfig {
         listenClientHttpUrls = List.copyOf(listenClientHttpUrls);
@@ -33,7 +34,7 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
         hostWhitelist = Set.copyOf(hostWhitelist);
     }
 
-    /** Parses names that are separated by commas. As in etcd, an empty list stands for all. */
+    /** Parses names that are separated by commas. */
     public static Set<String> names(String text) {
         Set<String> names = new TreeSet<>();
         for (String name : text.split(",", -1)) {
@@ -41,12 +42,11 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
                 names.add(name.strip());
             }
         }
-        return names.isEmpty() ? Set.of("*") : Set.copyOf(names);
+        return Set.copyOf(names);
     }
 
     /**
-     * Parses origins that are separated by commas. As in etcd, an empty list stands for all. The port may be missing, since browsers omit
-     * the default port of the scheme.
+     * Parses origins that are separated by commas. The port may be missing, since browsers omit the default port of the scheme.
      *
      * @throws ConfigException if one is neither {@code *} nor an origin in the form that browsers send: no page could have it
      */
@@ -71,18 +71,19 @@ public record HttpConfig(List<ServerUrl> listenClientHttpUrls, List<ServerUrl> l
         }
     }
 
-    /** Whether the pages of every origin may read answers. */
+    /** Whether the pages of every origin may send requests. */
     public boolean allowsAllOrigins() {
         return corsOrigins.contains("*");
     }
 
-    /** Whether the pages of {@code origin} may read answers. */
+    /** Whether the pages of {@code origin} may send requests. */
     public boolean allowsOrigin(String origin) {
         return allowsAllOrigins() || corsOrigins.contains(origin);
     }
 
-    /** Whether requests may use the name {@code host}, without a port. */
+    /** Whether programs may use the name {@code host}, without a port. */
     public boolean allowsHost(String host) {
-        return hostWhitelist.contains("*") || hostWhitelist.contains(host);
+        return hostWhitelist.isEmpty() || hostWhitelist.contains("*")
+                || hostWhitelist.contains(host);
     }
 }

@@ -325,7 +325,8 @@ class ConfigFileTest {
                 client-transport-security: &tls {auto-tls: !!bool true}
                 peer-transport-security: {<<: *tls}
                 """ + aliases).given()).isEqualTo(Map.of("name", "abc", "max-txn-ops", "16",
-                "initial-cluster-token", "2020-01-01", "auto-tls", "true", "peer-auto-tls", "true"));
+                "initial-cluster-token", "2020-01-01", "auto-tls", "true", "peer-auto-tls",
+                "true"));
     }
 
     @ParameterizedTest

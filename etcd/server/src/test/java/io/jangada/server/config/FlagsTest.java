@@ -413,7 +413,8 @@ class FlagsTest {
                 "http://a:80,b")) {
             assertBroken("--cors: \"", "--cors=" + none);
         }
-        assertThat(ServerFlags.config(values("--cors=")).http().allowsAllOrigins()).isTrue();
+        assertThat(ServerFlags.config(values("--cors=")).http().corsOrigins()).isEmpty();
+        assertThat(ServerFlags.config(values("--cors=*")).http().allowsAllOrigins()).isTrue();
     }
 
     @Test

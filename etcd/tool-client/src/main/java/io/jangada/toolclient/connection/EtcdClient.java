@@ -89,7 +89,8 @@ public final class EtcdClient implements AutoCloseable {
         return new EtcdClient(endpoints,
                 new Connecting(tls, connecting.requestTimeoutMillis(),
                         connecting.dialTimeoutMillis(), connecting.keepaliveMillis(),
-                        connecting.keepaliveTimeoutMillis(), connecting.sizes(), connecting.proxy()),
+                        connecting.keepaliveTimeoutMillis(), connecting.sizes(),
+                        connecting.proxy()),
                 other);
     }
 
@@ -195,8 +196,9 @@ public final class EtcdClient implements AutoCloseable {
             return switch (plain(endpoint).getState(false)) {
                 case READY -> Optional.of(report(plain(endpoint), ReportService.LEVELS));
                 // A member that has never served keeps gRPC waiting, but answers HTTP/1.1.
-                case CONNECTING -> connecting.tls().http(endpoint, connecting.proxy()).flatMap(source -> source
-                        .get(ReportService.PATH, loops, connecting.dialTimeoutMillis()));
+                case CONNECTING ->
+                    connecting.tls().http(endpoint, connecting.proxy()).flatMap(source -> source
+                            .get(ReportService.PATH, loops, connecting.dialTimeoutMillis()));
                 case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> Optional.empty();
             };
         } catch (StatusRuntimeException _) {
@@ -302,8 +304,8 @@ public final class EtcdClient implements AutoCloseable {
                 .filter(one -> one.getValue()
                         .getState(false) == ConnectivityState.TRANSIENT_FAILURE)
                 .map(one -> "cannot connect to " + one.getKey()
- + (connecting.isProxied(one.getKey()) ? " through HTTPS_PROXY: " : ": ")
- + reason(one.getValue()))
+                        + (connecting.isProxied(one.getKey()) ? " through HTTPS_PROXY: " : ": ")
+                        + reason(one.getValue()))
                 .toList();
     }
 

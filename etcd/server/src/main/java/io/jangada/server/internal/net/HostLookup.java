@@ -116,7 +116,8 @@ public final class HostLookup extends NameResolverProvider {
                 return List.of(new EquivalentAddressGroup(tunnel));
             }
             return Arrays.stream(InetAddress.getAllByName(at.getHostString()))
-                    .map(one -> new EquivalentAddressGroup(new InetSocketAddress(one, at.getPort())))
+                    .map(one -> new EquivalentAddressGroup(
+                            new InetSocketAddress(one, at.getPort())))
                     .toList();
         }
 

@@ -7,6 +7,7 @@ import io.jangada.server.internal.apply.Members;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.transport.calls.ConnectionErrors;
 import io.jangada.server.internal.transport.calls.Listings;
+import io.jangada.server.internal.transport.exchange.WebPages;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -86,6 +87,9 @@ final class PeerRequest extends SimpleChannelInboundHandler<HttpObject> {
                             + " bytes"));
         } else if (request.decoderResult().isFailure()) {
             send(context, text(HttpResponseStatus.BAD_REQUEST, "Bad Request"));
+        } else if (WebPages.mayBeRebound(request.headers(), context.channel())) {
+            send(context, text(HttpResponseStatus.MISDIRECTED_REQUEST,
+                    "to guard against DNS rebinding, the peer port serves browsers only at an IP address or localhost"));
         } else if (OF_ETCD.matcher(path).matches()) {
             send(context, refuseEtcd(request, path));
         } else if (!path.equals("/version") && !path.equals("/members")) {

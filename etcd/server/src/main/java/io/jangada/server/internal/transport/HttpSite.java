@@ -62,7 +62,7 @@ public final class HttpSite implements AutoCloseable {
         all.put("/version", HttpSite::version);
         all.put("/debug/vars", new VarsEndpoint(member));
         Gateway gateway = config.http().gateway()
-                ? services.gateway(access, bodyBytesMax)
+                ? services.gateway(bodyBytesMax)
                 : null;
         HttpRoutes routes = gateway == null ? HttpRoutes.of(all) : new HttpRoutes(all, V3, gateway);
         ConsoleUsers users = new ConsoleUsers(

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.jangada.server.internal.rpc.GatedRegistry;
 import io.jangada.server.internal.transport.calls.LocalCall;
 import io.jangada.server.internal.transport.calls.Services;
-import io.jangada.server.internal.transport.exchange.HttpAccess;
 import io.jangada.server.internal.transport.gateway.Gateway;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -32,8 +31,8 @@ public final class LocalChannel implements AutoCloseable {
     }
 
     /** The JSON API, with its calls on this channel. */
-    Gateway gateway(HttpAccess access, int messageBytesMax) {
-        return new Gateway(registry, this::call, access, messageBytesMax);
+    Gateway gateway(int messageBytesMax) {
+        return new Gateway(registry, this::call, messageBytesMax);
     }
 
     private LocalCall<?, ?> call(MethodDescriptor<Message, Message> method,

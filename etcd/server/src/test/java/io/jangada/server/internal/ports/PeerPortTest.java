@@ -56,6 +56,12 @@ class PeerPortTest {
     }
 
     @Test
+    void pageAtAnUnknownNameCannotListTheMembers() throws IOException {
+        assertThat(ask("GET /members", "Accept-Language: en\r\n")).startsWith("HTTP/1.1 421")
+                .contains("DNS rebinding");
+    }
+
+    @Test
     void listsTheMembersWithoutEmptyFields() throws IOException {
         String url = "http://127.0.0.1:" + FreePorts.reserve(1).get(0);
         var added = ClusterGrpc.newBlockingStub(member.channel()).memberAdd(

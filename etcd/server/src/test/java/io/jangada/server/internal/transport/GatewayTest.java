@@ -96,7 +96,7 @@ class GatewayTest {
                 Map.of("/livez",
                         probe -> probe.send(HttpResponseStatus.OK, HttpExchange.TEXT, "ok")),
                 "/v3/",
-                new LocalChannel(registry, Services.UNTRACED).gateway(access, BODY_BYTES_MAX));
+                new LocalChannel(registry, Services.UNTRACED).gateway(BODY_BYTES_MAX));
         client = new HttpConnection(new HttpPipeline(access, routes, BODY_BYTES_MAX, STALL));
         new ClientChannels(scheduler, new AuthStore(), false).add(client.channel);
     }

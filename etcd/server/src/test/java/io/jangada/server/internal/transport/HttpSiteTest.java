@@ -336,6 +336,7 @@ class HttpSiteTest {
         assertThat(good.headers().firstValue("access-control-allow-origin"))
                 .contains("http://good");
         HttpResponse<String> bad = send(request(port, "/version").header("Origin", "http://bad"));
+        assertThat(bad.statusCode()).isEqualTo(403);
         assertThat(bad.headers().map()).doesNotContainKey("access-control-allow-origin");
         HttpResponse<String> asked = send(request(port, "/v3/kv/put")
                 .method("OPTIONS", HttpRequest.BodyPublishers.noBody())

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.transport.exchange;
 
 import io.jangada.server.config.HttpConfig;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -10,37 +11,29 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpScheme;
-import io.netty.handler.ssl.SslHandler;
 
 /**
- * Checks the host of each request, and tells browsers which pages may read the answers (etcd: accessController). Requests for unexpected
- * host names are refused. Otherwise, a page of another site could reach a server behind the browser's firewall through DNS rebinding.
- * Immutable.
+ * Refuses the requests of other sites' pages, and tells browsers which pages may read the answers. etcd only does the latter
+ * (accessController), but a browser sends a simple POST and opens a web socket without asking first. Immutable.
  */
 public record HttpAccess(HttpConfig config) {
 
-    /** The host name in {@code request}, without the port; empty if there is none. */
-    static String host(HttpHeaders request) {
-        String host = request.get(HttpHeaderNames.HOST, "");
-        int port = host.lastIndexOf(':');
-        boolean hasPort = port >= 0 && port > host.lastIndexOf(']');
-        String name = hasPort ? host.substring(0, port) : host;
-        return name.startsWith("[") && name.endsWith("]")
-                ? name.substring(1, name.length() - 1)
-                : name;
-    }
-
-    /** Passes the request to {@code endpoint}, unless the request is malformed or for an unexpected host. */
+    /** Passes the request to {@code endpoint}, unless the request is malformed, for an unexpected host, or from an unexpected page. */
     void pass(HttpExchange exchange, HttpEndpoint endpoint) {
+        HttpHeaders request = exchange.headers();
         DecoderResult read = exchange.request().decoderResult();
         if (read.cause() instanceof TooLongFrameException) {
             exchange.send(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, HttpExchange.TEXT,
                     "Request Header Fields Too Large\n");
         } else if (!read.isSuccess()) {
             exchange.send(HttpResponseStatus.BAD_REQUEST, HttpExchange.TEXT, "Bad Request\n");
-        } else if (!isSecure(exchange) && !config.allowsHost(host(exchange.headers()))) {
+        } else if (isMisdirected(request, exchange.context().channel())) {
             exchange.send(HttpResponseStatus.MISDIRECTED_REQUEST, HttpExchange.TEXT,
-                    misdirected(host(exchange.headers())));
+                    misdirected(WebPages.host(request)));
+        } else if (WebPages.isForeign(request) && !hasListedOrigin(request)) {
+            exchange.send(HttpResponseStatus.FORBIDDEN, HttpExchange.TEXT, "The origin \""
+                    + WebPages.origin(request) + "\" is not in this server's --cors, which guards"
+                    + " against cross-site requests: to allow this origin, add it to that flag.\n");
         } else if (exchange.method().equals(HttpMethod.OPTIONS)) {
             exchange.send(HttpResponseStatus.OK, HttpExchange.TEXT, "");
         } else {
@@ -48,9 +41,15 @@ public record HttpAccess(HttpConfig config) {
         }
     }
 
-    /** Whether the connection uses TLS. Then DNS rebinding fails: the browser refuses the certificate for the other name. */
-    static boolean isSecure(HttpExchange exchange) {
-        return exchange.context().pipeline().get(SslHandler.class) != null;
+    private boolean isMisdirected(HttpHeaders request, Channel connection) {
+        return config.hostWhitelist().isEmpty()
+                ? WebPages.mayBeRebound(request, connection) && !hasListedOrigin(request)
+                : !WebPages.isSecure(connection) && !config.allowsHost(WebPages.host(request));
+    }
+
+    private boolean hasListedOrigin(HttpHeaders request) {
+        String origin = WebPages.origin(request);
+        return origin != null && config.allowsOrigin(origin);
     }
 
     private static String misdirected(String host) {
@@ -58,14 +57,8 @@ public record HttpAccess(HttpConfig config) {
                 + " against DNS rebinding (CVE-2018-5702): to allow this host name, add it to that flag.\n";
     }
 
-    /** Whether a page may open a web socket. Browsers do not enforce the answer's headers for web sockets, so the server has to check. */
-    public boolean allowsWebSocket(HttpHeaders request) {
-        String origin = request.get(HttpHeaderNames.ORIGIN);
-        return origin == null || config.allowsOrigin(origin);
-    }
-
     /**
-     * Whether a page of another origin opens the web socket. Browsers always name the page's origin, and let it set none of these headers
+     * Whether a web socket's origin differs from its URL in any way, also in the scheme. Browsers always name the page's origin, and let it set none of these headers
      * (RFC 6455, 10.2).
      *
      * @param scheme of the connection; a proxy that terminates TLS names the browser's scheme in a header

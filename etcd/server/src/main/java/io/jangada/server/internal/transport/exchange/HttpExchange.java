@@ -94,7 +94,7 @@ public final class HttpExchange {
         this.parameters = parameters(uri.rawQuery());
         this.metadata = isWebSocket()
                 ? GatewayMetadata.ofWebSocket(headers(),
-                        HttpAccess.isSecure(this) ? HttpScheme.HTTPS : HttpScheme.HTTP)
+                        WebPages.isSecure(context().channel()) ? HttpScheme.HTTPS : HttpScheme.HTTP)
                 : GatewayMetadata.of(headers());
         this.ticket = ClientChannel.openCall(context().channel(), metadata, this::refused);
         this.body = new RequestText(ticket, this::later, http.bodyBytesMax(), this::gotTurn);

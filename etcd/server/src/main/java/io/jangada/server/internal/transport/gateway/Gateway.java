@@ -9,11 +9,9 @@ import io.jangada.server.internal.rpc.GatedRegistry;
 import io.jangada.server.internal.transport.calls.CallHeaders;
 import io.jangada.server.internal.transport.calls.LocalCall;
 import io.jangada.server.internal.transport.calls.OpenCalls;
-import io.jangada.server.internal.transport.exchange.HttpAccess;
 import io.jangada.server.internal.transport.exchange.HttpEndpoint;
 import io.jangada.server.internal.transport.exchange.HttpExchange;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,6 @@ public final class Gateway implements HttpEndpoint {
 
     private final GatedRegistry services;
     private final Calls calls;
-    private final HttpAccess access;
     private final int messageBytesMax;
 
     /** Starts a call. On the loop of {@code origin}. */
@@ -45,10 +42,9 @@ public final class Gateway implements HttpEndpoint {
      *
      * @param messageBytesMax the maximum length of a message on a web socket
      */
-    public Gateway(GatedRegistry services, Calls calls, HttpAccess access, int messageBytesMax) {
+    public Gateway(GatedRegistry services, Calls calls, int messageBytesMax) {
         this.services = services;
         this.calls = calls;
-        this.access = access;
         this.messageBytesMax = messageBytesMax;
     }
 
@@ -119,11 +115,6 @@ public final class Gateway implements HttpEndpoint {
     }
 
     private void upgrade(HttpExchange exchange, GatewayRoute route) {
-        if (!access.allowsWebSocket(exchange.headers())) {
-            exchange.send(HttpResponseStatus.FORBIDDEN, HttpExchange.TEXT,
-                    "origin not allowed by --cors\n");
-            return;
-        }
         @Nullable
         GatewaySocket socket = GatewaySocket.open(exchange, route, messageBytesMax);
         if (socket != null) {
