@@ -255,6 +255,50 @@ class RecoverySpecTest {
     }
 
     @Test
+    void volumesThatAreLateAtAnUpgradeAreNotForeign() throws Exception {
+        assertThat(check("Volumes", model("Volumes.cfg"))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @ValueSource(strings = {"Own = {\"nothing\",\"marked\"}",
+        "Own = {\"earlier\",\"marked\"}, Spare = {\"trial\"}"})
+    void wrongVolumesAreKeptApart(String constants) throws Exception {
+        assertThat(check("Volumes", with(model("Volumes.cfg"), constants))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource(delimiter = ';', textBlock = """
+            compare; Spare = {"trial"};                NoGroupIsMixed
+            phases;  Own = {"nothing"};                ACrashIsNoLoss
+            zero;    StartsMax = 2;                    AFalseAlarmHeals
+            stamp;   StartsMax = 3;                    AMissingStateIsNoticed
+            fresh;   Spare = {"trial"}, StartsMax = 2; NoGroupIsMixed
+            await;   Spare = {"trial"};                NoGroupIsMixed
+            back;    Own = {"marked"}, StartsMax = 2;  AFalseAlarmHeals
+            begun;   Spare = {"trial"};                NoGroupIsMixed
+            run;     StartsMax = 2;                    NoPromiseIsForgotten
+            """)
+    void volumesNeedEachGuard(String guard, String constants, String broken) throws Exception {
+        assertThat(check("Volumes", without(volumes(constants, broken), guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
+    /** A limit: the guard "run" forbids the cure. */
+    @Test
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    void repairOfOneGroupOutdatesALateLog() throws Exception {
+        assertThat(check("Volumes", volumes("StartsMax = 2", "ALateLogHeals")))
+                .contains("Invariant ALateLogHeals is violated");
+    }
+
+    private static String volumes(String constants, String invariants) throws IOException {
+        return with(model("Volumes.cfg"), constants).replaceFirst("INVARIANTS .*",
+                "INVARIANTS " + invariants);
+    }
+
+    @Test
     void podsOfTheChartKeepOneHistory() throws Exception {
         assertThat(check("ChartFounding", model("ChartFounding.cfg"))).contains(HOLDS);
     }
