@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.repair.MarkerFiles;
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskCall;
@@ -18,7 +20,6 @@ import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class VolumesTest {
     private static final long[] ALL = {1, 2, 3};
+    private static final String ZERO = "0000000000000000.marker";
 
     private final Hosts hosts = new Hosts(3);
 
@@ -46,6 +48,10 @@ class VolumesTest {
         Volume(String... names) {
             directories = List.of(names).stream().map(Path.of("/member")::resolve).toList();
         }
+    }
+
+    private interface Check {
+        void run() throws IOException;
     }
 
     VolumesTest() throws IOException {}
@@ -114,10 +120,18 @@ class VolumesTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void allMembersAreWholeOnceTheirVolumesAreBack(Volume volume) throws IOException {
+    @CsvSource({"LOG, false", "HOST, false", "LOG, true", "HOST, true"})
+    void allMembersAreWholeOnceTheirVolumesAreBack(Volume volume, boolean isUpgraded)
+            throws IOException {
         hosts.begin(1, ALL);
         hosts.write(1, 1, "kept");
+        if (isUpgraded) {
+            for (long id : ALL) {
+                stop(id);
+                deleteMarkers(id);
+                start(id, ALL);
+            }
+        }
         List<MemoryDisk> whole = List.of(stop(1), stop(2), stop(3));
         for (long id : ALL) {
             mount(id, volume, new MemoryDisk());
@@ -129,8 +143,7 @@ class VolumesTest {
             hosts.pause();
             for (long id : ALL) {
                 assertThat(hosts.node(id, 1).status().votes()).isFalse();
-            }
-            for (long id : ALL) {
+                assertThat(explanations(id)).anyMatch(text -> text.contains("has no marker"));
                 stop(id);
             }
         }
@@ -209,20 +222,23 @@ class VolumesTest {
 
         assertThat(hosts.node(3, 2).status().votes()).isFalse();
         assertThat(hosts.journal(3, 2).lines()).isEmpty();
-        assertThat(disk(3).list(Path.of("/member/wal"))).contains("mixed-volumes");
+        assertThat(hosts.node(3, 2).details().problems()).map(GroupProblem::explanation)
+                .anyMatch(text -> text.contains("a volume with another marker"));
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 3", "2, 25", "3, 3", "3, 25"})
-    void lateVolumeCuresTheGroupWhoseRepairHasNotBegun(int lateHosts, int writes)
-            throws IOException {
-        List<MemoryDisk> whole = repairOtherGroupsWithout(Volume.HOST, lateHosts, writes);
-
-        for (long id = 1; id <= lateHosts; id++) {
-            stop(id);
-            mount(id, Volume.HOST, whole.get((int) id - 1));
-            startInFleet(id);
+    @CsvSource({"2, 3, false", "3, 25, false", "2, 25, true"})
+    void lateVolumeCuresTheGroupWhoseRepairHasNotBegun(int lateHosts, int writes,
+            boolean isUpgrade) throws IOException {
+        runFleet(writes);
+        if (isUpgrade) {
+            for (long id : ALL) {
+                deleteMarkers(id);
+            }
         }
+        List<MemoryDisk> whole = repairOtherGroupsWithout(Volume.HOST, lateHosts);
+
+        remount(Volume.HOST, whole);
 
         hosts.write(1, 1, "w" + writes);
         for (long id : ALL) {
@@ -236,44 +252,30 @@ class VolumesTest {
 
     @Test
     void crashWhileAHostTakesItsVolumeBackMixesNothing() throws IOException {
-        MemoryDisk whole = repairOtherGroupsWithout(Volume.HOST, 2, 3).getFirst();
+        runFleet(3);
+        MemoryDisk whole = repairOtherGroupsWithout(Volume.HOST, 2).getFirst();
         MemoryDisk tied = stop(1);
         for (long id = 2; id <= 5; id++) {
             stop(id);
         }
-        for (Tear tear : List.of(Tear.LOSE_ALL, Tear.KEEP_ALL)) {
-            boolean hasCrashed = true;
-            for (long operation = 1; hasCrashed; operation++) {
-                hosts.cluster.disks.put(1L, tied.copy());
-                mount(1, Volume.HOST, whole);
-                disk(1).crashAt(disk(1).operations() + operation);
-                try {
-                    hosts.cluster.result(hosts.open(1).closeAsync());
-                } catch (IOException _) {
-                    assertThat(disk(1).isCrashed()).isTrue();
-                }
-                hasCrashed = disk(1).isCrashed();
-                disk(1).restart(tear);
-                MemoryDisk crashed = disk(1).copy();
+        mount(1, Volume.HOST, whole);
 
-                assertThat(loadedGroups()).containsExactly(1L);
+        crashAtEachWriteOfAnOpen(() -> {
+            MemoryDisk crashed = disk(1).copy();
+            assertThat(loadedGroups()).containsExactly(1L);
 
-                hosts.cluster.disks.put(1L, crashed);
-                mount(1, Volume.HOST, tied);
-                assertThat(loadedGroups()).doesNotContain(1L);
-            }
-        }
+            hosts.cluster.disks.put(1L, crashed);
+            mount(1, Volume.HOST, tied);
+            assertThat(loadedGroups()).doesNotContain(1L);
+        });
     }
 
     @Test
     void deletedMarkersLetAGroupReplayItsLogAfterAnotherGroupsRepair() throws IOException {
-        repairOtherGroupsWithout(Volume.HOST, 3, 3);
+        runFleet(3);
+        repairOtherGroupsWithout(Volume.HOST, 3);
 
-        for (long id : ALL) {
-            stop(id);
-            deleteMarkers(id);
-            startInFleet(id);
-        }
+        restartWithoutMarkers();
 
         hosts.write(1, 1, "w3");
         hosts.awaitLines(1, 1, lines(4));
@@ -282,20 +284,12 @@ class VolumesTest {
     /* The hosts have voted with other logs, so the returning ones are outdated. */
     @Test
     void lateLogsCanBeRecoveredFromAfterAnotherGroupsRepair() throws IOException {
-        List<MemoryDisk> whole = repairOtherGroupsWithout(Volume.LOG, 3, 25);
-        for (long id : ALL) {
-            stop(id);
-            mount(id, Volume.LOG, whole.get((int) id - 1));
-            startInFleet(id);
-        }
+        runFleet(25);
+        remount(Volume.LOG, repairOtherGroupsWithout(Volume.LOG, 3));
         hosts.cluster.loops.runFor(Duration.ofSeconds(30));
         assertThatThrownBy(() -> plan(1)).hasMessageContaining("has a log that ends at");
 
-        for (long id : ALL) {
-            stop(id);
-            deleteMarkers(id);
-            startInFleet(id);
-        }
+        restartWithoutMarkers();
 
         RecoveryPlan plan = plan(1);
         hosts.stop(1, 1);
@@ -362,7 +356,9 @@ class VolumesTest {
     @Test
     void crashDuringTheFirstStartIsNoLoss() throws IOException {
         stop(1);
-        crashAtEachWriteOfAStart(new MemoryDisk());
+        hosts.cluster.disks.put(1L, new MemoryDisk());
+
+        crashAtEachWriteOfAnOpen(() -> assertThat(markerAfterServing()).isNotEqualTo(ZERO));
     }
 
     @Test
@@ -372,7 +368,7 @@ class VolumesTest {
         stop(1);
         deleteMarkers(1);
 
-        crashAtEachWriteOfAStart(disk(1).copy(), "kept");
+        crashAtEachWriteOfAnOpen(() -> assertThat(markerAfterServing("kept")).isEqualTo(ZERO));
     }
 
     @Test
@@ -397,23 +393,30 @@ class VolumesTest {
         hosts.awaitLines(1, 1, "early", "late");
     }
 
-    @Test
-    void lateSnapshotsAtTheFirstStartAfterAnUpgradeAreNotForeign() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"HOST, HOST", "LOG, LOG", "HOST, LOG", "LOG, HOST"})
+    void volumesThatAreLateAtTheFirstStartsAfterAnUpgradeAreNotForeign(Volume first, Volume second)
+            throws IOException {
         hosts.begin(1, ALL);
         hosts.write(1, 1, "early");
-        List<MemoryDisk> whole = new ArrayList<>();
+        LongStream.of(ALL).forEach(this::stop);
         for (long id : ALL) {
-            stop(id);
             deleteMarkers(id);
-            whole.add(disk(id).copy());
-            mount(id, Volume.HOST, new MemoryDisk());
+            MemoryDisk hidden = disk(id).copy();
+            mount(id, first, new MemoryDisk());
             start(id, ALL);
+            stop(id);
+            if (second != first) {
+                mount(id, first, hidden);
+                hidden = disk(id).copy();
+                mount(id, second, new MemoryDisk());
+            }
+            start(id, ALL);
+            stop(id);
+            mount(id, second, hidden);
         }
-        hosts.pause();
 
         for (long id : ALL) {
-            stop(id);
-            mount(id, Volume.HOST, whole.get((int) id - 1));
             start(id, ALL);
         }
 
@@ -423,7 +426,7 @@ class VolumesTest {
     }
 
     @Test
-    void repairAtTheFirstStartAfterAnUpgradeMakesTheLateLogForeign() throws IOException {
+    void lateLogThatARepairHasReplacedAtAnUpgradeIsRepairedAgain() throws IOException {
         hosts.begin(1, ALL);
         hosts.write(3, 1, "kept");
         hosts.cluster.result(hosts.node(3, 1).takeSnapshot());
@@ -433,11 +436,15 @@ class VolumesTest {
         mount(3, Volume.LOG, new MemoryDisk());
         start(3, ALL);
         hosts.awaitVote(3, 1);
+        hosts.write(3, 1, "later");
         stop(3);
 
         mount(3, Volume.LOG, hidden);
+        start(3, ALL);
 
-        assertThat(mismatch(disk(3))).isPresent();
+        hosts.cluster.await(GroupInternals.of(hosts.node(3, 1))::hasLoss, "a loss");
+        hosts.awaitVote(3, 1);
+        hosts.awaitLines(3, 1, "kept", "later");
     }
 
     @Test
@@ -457,7 +464,8 @@ class VolumesTest {
 
             start(3, ALL);
 
-            hosts.awaitVote(3, 1);
+            hosts.cluster.await(() -> hosts.node(3, 1).status().votes()
+                    && hosts.node(3, 1).status().confState().voters().contains(3L), "a vote");
             hosts.awaitLines(3, 1, "kept");
             assertThat(mismatch(disk(3))).isEmpty();
         }
@@ -496,12 +504,8 @@ class VolumesTest {
         assertMarked(disk(1));
     }
 
-    /**
-     * Hosts 1 to 3 have group 1, and each has one more group with hosts 4 and 5. After a power cut, the first {@code lateHosts} start
-     * without {@code volume}, and only those other groups can repair them. Returns the disks of hosts 1 to 3 from before.
-     */
-    private List<MemoryDisk> repairOtherGroupsWithout(Volume volume, int lateHosts, int writes)
-            throws IOException {
+    /** Hosts 1 to 3 have group 1, and each has one more group with hosts 4 and 5. A power cut then stops hosts 1 to 3. */
+    private void runFleet(int writes) throws IOException {
         hosts.open(4);
         hosts.open(5);
         hosts.begin(1, ALL);
@@ -514,6 +518,11 @@ class VolumesTest {
         }
         hosts.pause();
         LongStream.of(ALL).forEach(hosts::crash);
+    }
+
+    /** The first {@code lateHosts} start without {@code volume}, and only the other groups can repair them. Returns their disks from before. */
+    private List<MemoryDisk> repairOtherGroupsWithout(Volume volume, int lateHosts)
+            throws IOException {
         List<MemoryDisk> whole = List.of(disk(1).copy(), disk(2).copy(), disk(3).copy());
         for (long id : ALL) {
             if (id <= lateHosts) {
@@ -525,7 +534,28 @@ class VolumesTest {
             hosts.awaitVote(id, id + 1);
         }
         assertThat(hosts.node(1, 1).status().votes()).isFalse();
-        return whole;
+        return whole.subList(0, lateHosts);
+    }
+
+    private void remount(Volume volume, List<MemoryDisk> whole) throws IOException {
+        for (int id = 1; id <= whole.size(); id++) {
+            stop(id);
+            mount(id, volume, whole.get(id - 1));
+            startInFleet(id);
+        }
+    }
+
+    private void restartWithoutMarkers() throws IOException {
+        for (long id : ALL) {
+            stop(id);
+            deleteMarkers(id);
+            startInFleet(id);
+        }
+    }
+
+    private List<String> explanations(long id) {
+        return hosts.node(id, 1).details().problems().stream().map(GroupProblem::explanation)
+                .toList();
     }
 
     private void startInFleet(long id) throws IOException {
@@ -550,7 +580,9 @@ class VolumesTest {
         return hosts.cluster.result(hosts.node(id, 1).planRecovery());
     }
 
-    private void crashAtEachWriteOfAStart(MemoryDisk before, String... lines) throws IOException {
+    /** Opens host 1 on copies of its disk, each time with a later crash. */
+    private void crashAtEachWriteOfAnOpen(Check afterwards) throws IOException {
+        MemoryDisk before = disk(1).copy();
         for (Tear tear : List.of(Tear.LOSE_ALL, Tear.KEEP_ALL)) {
             boolean hasCrashed = true;
             for (long operation = 1; hasCrashed; operation++) {
@@ -564,14 +596,18 @@ class VolumesTest {
                 }
                 hasCrashed = disk.isCrashed();
                 disk.restart(tear);
-
-                start(1, 1);
-
-                hosts.cluster.await(() -> hosts.node(1, 1).status().isLeader(), "a leader");
-                hosts.awaitLines(1, 1, lines);
-                assertMarked(stop(1));
+                afterwards.run();
             }
         }
+    }
+
+    private String markerAfterServing(String... lines) throws IOException {
+        start(1, 1);
+        hosts.cluster.await(() -> hosts.node(1, 1).status().isLeader(), "a leader");
+        hosts.awaitLines(1, 1, lines);
+        assertMarked(stop(1));
+        return disk(1).list(Path.of("/member/wal")).stream().filter(MarkerFiles::isMarker)
+                .findAny().orElseThrow();
     }
 
     private static void assertMarked(MemoryDisk disk) throws IOException {

@@ -12,6 +12,7 @@ import io.jangada.raftnode.protocol.internal.Stalls;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FirstEntries;
 import io.jangada.raftnode.repair.LossScope;
+import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Describes a group for an operator. At each tick it copies what only the node loop may ask the core and {@link PeerHealth}. So a
@@ -46,18 +48,20 @@ public final class Diagnosis implements GroupPart {
     private final Fence fence;
     private final VotingRight votingRight;
     private final FirstEntries firstEntries;
+    private final MixedVolumes volumes;
     private final MissingFounders missingFounders;
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
     public Diagnosis(Group group, GroupStorage storage, Fence fence, VotingRight votingRight,
-            FirstEntries firstEntries, Peers peers) {
+            FirstEntries firstEntries, Peers peers, MixedVolumes volumes) {
         this.group = group;
         this.storage = storage;
         this.fence = fence;
         this.votingRight = votingRight;
         this.firstEntries = firstEntries;
         this.peers = peers;
+        this.volumes = volumes;
         health = group.health();
         missingFounders = new MissingFounders(group, votingRight);
     }
@@ -152,7 +156,12 @@ public final class Diagnosis implements GroupPart {
         fence.explainWait(raft.last()).ifPresentOrElse(
                 why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
                 () -> addMembership(status, problems));
-        if (votingRight.isMismatched()) {
+        Optional<String> lacksVolume = volumes.explain(group.id());
+        if (lacksVolume.isPresent() && votingRight.hasLoss()) {
+            problems.add(new Problem(GroupProblem.LOST_DATA, lacksVolume.get()
+                    + ". The member does not vote until a leader has repaired it. If the other members cannot"
+                    + " elect one, restart the host with the right volumes"));
+        } else if (votingRight.isMismatched()) {
             problems.add(new Problem(GroupProblem.LOST_DATA,
                     "the member's log does not continue its state, so it does not vote or answer until a leader has"
                             + " repaired it. If the other members cannot elect one, put the right files back; the"

@@ -350,6 +350,10 @@ public final class OpenHost {
         return settings;
     }
 
+    public MixedVolumes volumes() {
+        return volumes;
+    }
+
     public WalWriter writer() {
         return writer;
     }

@@ -257,7 +257,7 @@ public final class RunningNode<R> {
                 new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
                 host.settings.version(), guarded.isComparable());
         diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
-                reported.firstEntries(), host.peers);
+                reported.firstEntries(), host.peers, host.volumes);
         commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);
         founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
                 host.ledger, choice);

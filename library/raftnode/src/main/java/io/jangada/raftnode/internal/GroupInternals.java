@@ -219,6 +219,11 @@ public final class GroupInternals {
                 && !isLeftBehind();
     }
 
+    /** Whether the host's directories have different markers. */
+    public boolean lacksVolume() {
+        return node.host().volumes().differ();
+    }
+
     /** The voters that must answer before this member's new directory votes. */
     public List<Long> missingFounders() {
         return node.reported().votingRight().missingFounders();

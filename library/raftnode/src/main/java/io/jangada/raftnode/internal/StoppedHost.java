@@ -121,6 +121,11 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
                 .stream().anyMatch(one -> one.id() != identity.memberId());
     }
 
+    /** See {@link Volumes#stampEmpty}. For a caller that opens its state before the host. */
+    public void stampEmptyDirectories() throws IOException {
+        volumes().stampEmpty();
+    }
+
     /** Ties the directories with a new marker, once a tool has written or chosen the member's data. */
     public void mark(long random) throws IOException {
         volumes().replaceMarker(random);
@@ -225,8 +230,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     /** Throws if {@code group} has entries that may not belong to the snapshots and the state. Changes nothing. */
     public void requireOwnVolumes(long group) throws IOException {
         Optional<String> foreign = foreignVolume();
-        boolean isMixed = foreign.isPresent()
-                || (MixedVolumes.haveMixedLogs(volumes()) && awaitsRepair(group));
+        boolean isMixed = foreign.isPresent() || MixedVolumes.hasMixedLog(volumes(), group);
         if (isMixed && readLog(group).filter(LossScope::hasEntries).isPresent()) {
             throw new IOException(foreign.orElse("the log in " + walDirectory
                     + " does not belong to this member's state, and the repair has not finished:"

@@ -12,6 +12,8 @@ import java.util.List;
  * block, and each change is durable when its method returns.
  */
 public record MarkerFiles(Disk disk, Path directory) {
+    /** Stamps a directory that this release has found empty. It is never committed. */
+    static final String STAMP = "ffffffffffffffff";
     private static final String COMMITTED = ".marker";
     private static final String PREPARED = ".marker.new";
     private static final int DIGITS = 16;
@@ -24,6 +26,15 @@ public record MarkerFiles(Disk disk, Path directory) {
     List<String> committed() throws IOException {
         return names().stream().filter(name -> name.endsWith(COMMITTED))
                 .map(name -> name.substring(0, DIGITS)).toList();
+    }
+
+    /** The committed markers. Without one, those that are prepared. */
+    List<String> current() throws IOException {
+        List<String> committed = committed();
+        return !committed.isEmpty()
+                ? committed
+                : names().stream().map(name -> name.substring(0, DIGITS))
+                        .filter(marker -> !marker.equals(STAMP)).toList();
     }
 
     /** Whether the directory has {@code marker}, committed or prepared. */
@@ -39,16 +50,19 @@ public record MarkerFiles(Disk disk, Path directory) {
         disk.syncDirectory(directory);
     }
 
-    /** Commits {@code marker}, which the directory {@linkplain #has has}, and deletes all others. Does nothing if that is done. */
+    /**
+     * Commits {@code marker}, which the directory {@linkplain #has has}, and then deletes all others. So no crash leaves a marked directory
+     * without a committed marker. Does nothing if that is done.
+     */
     void commit(String marker) throws IOException {
+        if (disk.exists(directory.resolve(marker + PREPARED))) {
+            disk.rename(directory.resolve(marker + PREPARED), directory.resolve(marker + COMMITTED));
+            disk.syncDirectory(directory);
+        }
         List<String> others = names().stream().filter(name -> !name.equals(marker + COMMITTED))
                 .toList();
         for (String name : others) {
-            if (name.startsWith(marker)) {
-                disk.rename(directory.resolve(name), directory.resolve(marker + COMMITTED));
-            } else {
-                disk.delete(directory.resolve(name));
-            }
+            disk.delete(directory.resolve(name));
         }
         if (!others.isEmpty()) {
             disk.syncDirectory(directory);

@@ -77,14 +77,18 @@ public final class MemberFile implements Losses {
      */
     public static boolean hasStoredLoss(Disk disk, Path path, WalIdentity identity, long group)
             throws IOException {
+        return readStored(disk, path, identity).losses.containsKey(group);
+    }
+
+    static MemberRecord readStored(Disk disk, Path path, WalIdentity identity) throws IOException {
         try {
             var stored = new MemberRecord(
                     SlotFile.read(disk, path, MemberRecord.VERSION, MemberRecord.SLOT_BYTES)
                             .orElse(Bytes.EMPTY));
             requireOwner(identity, stored, path);
-            return stored.losses.containsKey(group);
+            return stored;
         } catch (MalformedFieldException _) { // A start begins with an empty record too.
-            return false;
+            return MemberRecord.blank(identity);
         }
     }
 
@@ -141,8 +145,7 @@ public final class MemberFile implements Losses {
     }
 
     private void readLosses() {
-        next.losses.keySet().stream().filter(group -> !next.awaited.containsKey(group))
-                .forEach(lost::add);
+        next.losses.keySet().stream().filter(next::needsRepair).forEach(lost::add);
     }
 
     /** Runs {@code then} on the node loop once all earlier changes are durable. */

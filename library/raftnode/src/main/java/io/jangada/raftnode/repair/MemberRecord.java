@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * The facts that the repair stores beside the log: this member's runs and losses, and the peers' runs and logs. {@link MemberFile} changes
@@ -53,6 +54,9 @@ public final class MemberRecord {
      */
     private static final int AWAITS = 0x7f4a_7c15;
 
+    /** In {@link #awaited}: no volume ends this loss. */
+    static final int NO_VOLUME = -1;
+
     /** By group, the term and the commit index that a peer has reported, up to its {@code run}. */
     record Logs(Run run, Map<Long, EntryId> durable) {}
 
@@ -64,7 +68,10 @@ public final class MemberRecord {
     final Map<Long, Run> peers;
     /** The groups that have lost data, the oldest loss first, each with its {@link Report.Loss#wasVoter}. */
     final Map<Long, Boolean> losses;
-    /** The groups in {@link #losses} that only lack a volume, each with the {@linkplain Volumes#hash hash} of that volume's marker. */
+    /**
+     * The groups in {@link #losses} whose log may not belong to the state. Each has the {@linkplain Volumes#hash hash} of the marker whose
+     * volume ends the loss, or {@link #NO_VOLUME}.
+     */
     final Map<Long, Integer> awaited = new HashMap<>();
     /** This member's runs that a peer knew and the directory did not. If another peer names one of them, that is no new loss. */
     final List<Run> lostRuns;
@@ -189,17 +196,37 @@ public final class MemberRecord {
         add(nonces, nonce);
     }
 
-    /** Records a loss that only a repair ends. */
+    /** Records a loss that only a repair ends. If a full record has mixed logs, so may each group that it had no room for. */
     void addLoss(long group) {
-        losses.putIfAbsent(group, false);
-        awaited.remove(group);
+        boolean isQueued = losses.putIfAbsent(group, false) == null && losses.size() > LOSSES_MAX;
+        if (awaited.containsKey(group) || (isQueued && !awaited.isEmpty())) {
+            awaited.put(group, NO_VOLUME);
+        }
     }
 
-    /** Records a loss that also ends when the volume with {@code marker} returns, unless the group has a loss already. */
-    void await(long group, int marker) {
-        if (losses.putIfAbsent(group, false) == null) {
-            awaited.put(group, marker);
+    /** Keeps the logs of {@code groups} from their states. The volume with {@code marker} ends that loss, unless a group has one already. */
+    void await(List<Long> groups, int marker) {
+        if (!groups.isEmpty()) { // The earlier losses may fill the record, so they must show that logs are mixed.
+            losses.keySet().forEach(group -> awaited.putIfAbsent(group, NO_VOLUME));
         }
+        for (long group : groups) {
+            losses.putIfAbsent(group, false);
+            awaited.putIfAbsent(group, marker);
+        }
+    }
+
+    /** Whether the group has a loss that only a repair ends. */
+    boolean needsRepair(long group) {
+        return losses.containsKey(group) && awaited.getOrDefault(group, NO_VOLUME) == NO_VOLUME;
+    }
+
+    /** Ends the losses that await one of {@code markers}. */
+    void endWaits(IntPredicate markers) {
+        Map.copyOf(awaited).forEach((group, marker) -> {
+            if (markers.test(marker)) {
+                removeLoss(group);
+            }
+        });
     }
 
     void removeLoss(long group) {

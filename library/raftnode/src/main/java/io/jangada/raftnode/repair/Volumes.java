@@ -16,15 +16,17 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The directories that hold a member's data, and the random <em>marker</em> that ties them together.
+ * The directories that hold a member's data, and the random <em>marker</em> that ties them together (docs/spec/Volumes.tla).
  *
  * <p>Each directory may be on its own volume, and a volume may be missing at one boot and back at the next. Terms and indexes cannot tell
  * whether a log and a state belong together, because two histories reach the same ones. So all directories get one marker at the first
@@ -32,7 +34,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * the directories have             the host
- * no marker                        marks them: they are new, or come from an earlier release
+ * no marker, and no data           gives them a random marker
+ * no marker, and some data         gives them the marker 0
  * the same marker                  opens
  * anything else, an only voter     refuses to open, and changes nothing
  * anything else, with peers        opens, and waits for a repair or for the right volume: see {@link MixedVolumes}
@@ -40,6 +43,10 @@ import java.util.stream.Stream;
  *
  * <p>Marking has two phases: the marker is prepared in all directories before it is committed in any. A prepared marker counts only beside
  * a committed one. So a crash leaves no marker or the same marker, and never looks like a loss.
+ *
+ * <p>An earlier release has left no proof that its directories belong together, and any of them may be missing at the upgrade. So a
+ * directory with its files has the marker 0, whenever it appears. That marker still reveals a missing volume, and one with a random marker.
+ * The host {@linkplain #stampEmpty stamps} an empty directory before it writes there, so a mount point never passes for such a directory.
  *
  * <p>Immutable. The methods block.
  *
@@ -52,6 +59,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     public static final String ADVICE = "Mount the right volumes, or put the right directories back. Only if you are"
             + " sure that these directories belong together, or that the missing one is lost for good, delete the"
             + " files *.marker in all of them";
+    private static final String ZERO = "0000000000000000";
     private static final Logger LOGGER = System.getLogger(Volumes.class.getName());
 
     /** Copies the list. */
@@ -65,7 +73,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
         boolean isShared = markers.size() <= 1;
         List<String> found = new ArrayList<>();
         for (MarkerFiles one : all()) {
-            isShared &= markers.isEmpty() || one.has(markers.first());
+            isShared &= markers.isEmpty() || has(one, markers.first());
             List<String> own = one.committed();
             found.add(one.directory() + " has "
                     + (own.isEmpty() ? "no marker" : "the marker " + String.join(" and ", own)));
@@ -90,7 +98,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     }
 
     /** Whether the volume of the snapshots shows that a group has run. */
-    boolean haveHostFiles() throws IOException {
+    private boolean haveHostFiles() throws IOException {
         return !disk.list(peersDirectory()).isEmpty()
                 || disk.list(snapshotDirectory).stream().anyMatch(name -> name.endsWith(".snap"));
     }
@@ -123,33 +131,69 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
                     mismatch.get() + ". This member is the only voter of a group, so no other"
                             + " member could repair it. Nothing was changed. " + ADVICE);
         }
+        stampEmpty();
         if (lostLog().isPresent()) {
             disk.createDirectories(walDirectory);
             new LossMark(disk, walDirectory).set();
         }
     }
 
+    /** Call this before anything writes into the directories. */
+    public void stampEmpty() throws IOException {
+        for (MarkerFiles one : all()) {
+            try {
+                if (one.names().isEmpty() && !hasData(one.directory())) {
+                    one.prepare(MarkerFiles.STAMP);
+                }
+            } catch (DiskFullException _) {
+                // The directory has no room for data either.
+            }
+        }
+    }
+
+    private boolean hasData(Path directory) throws IOException {
+        if (directory.equals(walDirectory)) {
+            return SegmentNames.hasSegment(disk, walDirectory);
+        }
+        return !disk.list(directory).isEmpty()
+                || (directory.equals(snapshotDirectory) && haveHostFiles());
+    }
+
+    /** Whether an earlier release has filled the directory, or an operator has deleted its marker. */
+    private boolean isInherited(MarkerFiles one) throws IOException {
+        return one.names().isEmpty() && hasData(one.directory());
+    }
+
+    private boolean has(MarkerFiles one, String marker) throws IOException {
+        return one.has(marker) || (marker.equals(ZERO) && isInherited(one));
+    }
+
     boolean areUnmarked() throws IOException {
         return committed().isEmpty();
     }
 
-    /** Gives directories without a marker the marker {@code random}, or finishes an earlier attempt. The log must exist. */
+    /** Marks the directories that have no marker, unless they {@linkplain #mismatch differ}. The log must exist. */
     void maybeMark(long random) throws IOException {
         if (mismatch().isPresent()) {
             return;
         }
         SortedSet<String> markers = committed();
         try {
-            if (markers.isEmpty()) {
-                replaceMarker(random);
-            } else {
-                commit(markers.first());
-            }
+            replaceMarker(markers.isEmpty() ? firstMarker(random) : markers.first());
         } catch (DiskFullException noRoom) { // A member must be able to start on a full disk.
             LOGGER.log(Level.WARNING,
                     "cannot mark the member's directories, because the disk is full; retrying at the next start: "
                             + noRoom.getMessage());
         }
+    }
+
+    private String firstMarker(long random) throws IOException {
+        for (MarkerFiles one : all()) {
+            if (has(one, ZERO)) {
+                return ZERO;
+            }
+        }
+        return HexFormat.of().toHexDigits(random);
     }
 
     /** Gives all directories the marker {@code random}, in place of any other. */
@@ -159,19 +203,13 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
 
     void replaceMarker(String marker) throws IOException {
         for (MarkerFiles one : all()) {
-            one.prepare(marker);
-        }
-        commit(marker);
-    }
-
-    /** Whether not even a prepared marker is left. No crash does that to marked directories, so an operator has deleted the markers. */
-    boolean haveNoMarkerFile() throws IOException {
-        for (MarkerFiles one : all()) {
-            if (!one.names().isEmpty()) {
-                return false;
+            if (!one.committed().contains(marker)) {
+                one.prepare(marker);
             }
         }
-        return true;
+        for (MarkerFiles one : all()) {
+            one.commit(marker);
+        }
     }
 
     /** The marker of the log's directory; empty unless it has exactly one. */
@@ -184,25 +222,18 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
         return sharedBy(all().stream().skip(1).toList());
     }
 
-    private static Optional<String> sharedBy(List<MarkerFiles> directories) throws IOException {
-        List<String> markers = directories.getFirst().committed();
+    private Optional<String> sharedBy(List<MarkerFiles> directories) throws IOException {
+        Set<List<String>> found = new HashSet<>();
         for (MarkerFiles one : directories) {
-            if (markers.size() != 1 || !one.committed().equals(markers)) {
-                return Optional.empty();
-            }
+            found.add(isInherited(one) ? List.of(ZERO) : one.current());
         }
-        return Optional.of(markers.getFirst());
+        return found.stream().filter(markers -> found.size() == 1 && markers.size() == 1)
+                .map(List::getFirst).findAny();
     }
 
     /** What the member's record has room for, in place of {@code marker}. */
     static int hash(String marker) {
         return Long.hashCode(HexFormat.fromHexDigitsToLong(marker));
-    }
-
-    private void commit(String marker) throws IOException {
-        for (MarkerFiles one : all()) {
-            one.commit(marker);
-        }
     }
 
     private SortedSet<String> committed() throws IOException {

@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,5 +119,21 @@ class MemberFileTest {
         assertThat(next.mayLackLosses()).isFalse();
         assertThat(next.has(MemberRecord.LOSSES_MAX)).isTrue();
         assertThat(next.has(0)).isFalse();
+    }
+
+    @Test
+    void fullRecordRemembersMixedLogsThatItHasNoRoomFor() throws IOException {
+        long mixed = MemberRecord.LOSSES_MAX;
+        MemberFile file = open(1);
+        LongStream.range(0, mixed).forEach(file::add);
+        file.update(record -> record.await(List.of(mixed), 5), () -> {});
+        loops.runFor(Duration.ofMillis(1));
+
+        MemberFile next = open(1);
+        next.add(mixed); // As the host does for each group.
+        LongStream.range(0, mixed).forEach(group -> next.remove(group, () -> {}));
+        loops.runFor(Duration.ofMillis(1));
+
+        assertThat(next.saved().awaited).isEqualTo(Map.of(mixed, MemberRecord.NO_VOLUME));
     }
 }

@@ -77,6 +77,7 @@ final class OpenData {
         }
         StoppedHost files = StoredMember.host(home.disk(), config, identity);
         StateRepair.requireVolumes(files, identity);
+        files.stampEmptyDirectories();
         files.lostLog().ifPresent(why -> LOGGER.error(
                 "the WAL is missing reason=\"{}\" hint=\"{}\"",
                 why,
