@@ -111,6 +111,22 @@ class RowsOfDamageIT {
         scene.assertRefused(without("member/db", alone));
     }
 
+    @Row("the log and the state do not match")
+    void adviceRescuesTheDatabaseOfAMemberWithoutItsLog(Scene scene) throws Exception {
+        Host host = scene.host("m1").serve();
+        host.put("key", "kept");
+        scene.assertRefused(without("member/wal", host));
+        assertThat(host.refusal()).contains("snapshot save --data-dir").doesNotContain("*.marker");
+
+        Files.createDirectories(host.path("member/wal"));
+        Path snapshot = scene.folder().resolve("snapshot");
+        Program.Result saved = Scene.run("snapshot", "save", "--data-dir=" + host.path(""),
+                snapshot.toString());
+
+        assertThat(saved.exitCode()).as(saved.output()).isZero();
+        assertThat(host.restore(snapshot).serve().run("get", "key")).contains("kept");
+    }
+
     /** Once the operator has given up the log, the member waits for its learner. Its state can still found a new cluster. */
     @Row("the log and the state do not match")
     void missingLogOfTheOnlyVoter(Scene scene) throws Exception {
@@ -136,7 +152,7 @@ class RowsOfDamageIT {
     }
 
     /** The founder's flags name it alone, and its old snapshot lists it as the only voter. */
-    @Row("member has lost data and does not vote until it has caught up as a learner")
+    @Row("do not belong together")
     void missingLogAndStateOfAFounder(Scene scene) throws Exception {
         Host founder = scene.cluster(1).getFirst();
         Host second = scene.host("m2");

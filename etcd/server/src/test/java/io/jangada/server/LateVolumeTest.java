@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members whose log, database or data directory is missing, or comes from another start. */
@@ -38,8 +39,8 @@ class LateVolumeTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"log", "data", "data/member/db"})
-    void onlyMemberChangesNothingUntilItsVolumeIsBack(String volume) throws Exception {
+    @CsvSource({"log, has no log", "data, has no marker", "data/member/db, has no marker"})
+    void onlyMemberChangesNothingUntilItsVolumeIsBack(String volume, String cause) throws Exception {
         ServerConfig config = written(folder.resolve("true"), TRUE);
         Path place = folder.resolve("true").resolve(volume);
         Files.move(place, folder.resolve("away"));
@@ -47,10 +48,30 @@ class LateVolumeTest {
         Map<Path, ByteString> before = files(folder.resolve("true"));
 
         assertThatThrownBy(() -> EtcdServer.start(config)).isInstanceOf(StartException.class)
-                .hasMessageContainingAll("the log and the state do not match", "has no marker");
+                .hasMessageContainingAll("the log and the state do not match", cause);
 
         assertThat(files(folder.resolve("true"))).isEqualTo(before);
         DirectoryMove.rename(folder.resolve("away"), place);
+        assertThat(keys(config)).containsExactly(TRUE);
+    }
+
+    @Test
+    void databaseThatIsLateAtTheFirstStartsAfterAnUpgradeIsNotForeign() throws Exception {
+        ServerConfig config = written(folder.resolve("true"), TRUE);
+        for (Path file : files(folder.resolve("true")).keySet()) {
+            if (file.toString().endsWith(".marker")) {
+                Files.delete(file);
+            }
+        }
+        Path database = folder.resolve("true/data/member/db");
+        Files.move(database, folder.resolve("away"));
+        for (int boot = 0; boot < 2; boot++) {
+            assertThat(keys(config)).as("replayed from the log").containsExactly(TRUE);
+        }
+
+        DirectoryMove.delete(database);
+        Files.move(folder.resolve("away"), database);
+
         assertThat(keys(config)).containsExactly(TRUE);
     }
 

@@ -123,7 +123,7 @@ final class Observation {
             return status.confState().voters().size() > 1 ? Vote.STRAY : Vote.LEFT_BEHIND;
         }
         if (condition.hasLostData()) {
-            return Vote.LOST_DATA;
+            return condition.lacksVolume() ? Vote.LACKS_VOLUME : Vote.LOST_DATA;
         }
         if (!Readiness.isVoter(status)) {
             return stored.isLearner() ? Vote.LEARNER : Vote.JOINS;

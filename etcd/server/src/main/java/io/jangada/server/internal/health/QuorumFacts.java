@@ -37,7 +37,7 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
 
     /** Whether a member votes, or why it does not. */
     enum Vote {
-        VOTES, LEARNER, JOINS, ASKS, LOST_DATA, STRAY, LEFT_BEHIND
+        VOTES, LEARNER, JOINS, ASKS, LOST_DATA, LACKS_VOLUME, STRAY, LEFT_BEHIND
     }
 
     /** A state of the cluster that only an operator can end. */
@@ -125,6 +125,11 @@ public record QuorumFacts(Optional<Duration> leaderless, int voters, int votersR
                     "A leader repairs it automatically. Keep the other members running, and do not delete their"
                             + " data directories. If they run and elect no leader, a volume may be missing: this"
                             + " member's log names the directories. Mount the volume, and restart the member."));
+            case LACKS_VOLUME -> Optional.of(Finding.warning(Check.VOTE,
+                    name + " has lost data and does not vote: its directories have different markers",
+                    "A volume is not mounted, or belongs to another start; this member's log names the directories."
+                            + " If the other members elect a leader, it repairs this member. Otherwise mount the"
+                            + " right volume, and restart the member. Do not delete any data directory."));
             case STRAY -> Optional.of(Finding.problem(Check.VOTE,
                     name + " does not vote: its log may have diverged from its peers' logs. If so, either this member or"
                             + " its peers started with the wrong data directory",

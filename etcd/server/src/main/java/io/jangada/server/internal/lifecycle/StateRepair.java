@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
  */
 final class StateRepair {
     static final String MISMATCH = "the log and the state do not match: ";
+    private static final String RESCUE_OF_DATABASE = ". Without a backup, rescue the database, which may lack the"
+            + " latest writes: run jangada snapshot save --data-dir DIR FILE with an empty WAL directory, and"
+            + " restore that file";
     private static final Logger LOGGER = LoggerFactory.getLogger(StateRepair.class);
 
     private final DataDirectory.Identity identity;
@@ -138,10 +141,15 @@ final class StateRepair {
 
     /** The refusal of a member that lacks its log or its state, and knows nobody to replace it. */
     static StartException irreparableMismatch(String why) {
+        return irreparableMismatch(why, "");
+    }
+
+    private static StartException irreparableMismatch(String why, String lastResort) {
         return new StartException(MISMATCH + why
                 + ". This member knows no other member that could repair it, so put the missing files back."
                 + " If they are lost and other members accept writes, remove this member and add it again."
-                + " Otherwise recover from quorum loss if another member has the data, or restore a backup");
+                + " Otherwise recover from quorum loss if another member has the data, or restore a backup"
+                + lastResort);
     }
 
     /** Says so if {@code files} have lost their log, or come from different starts. Changes nothing. */
@@ -160,12 +168,12 @@ final class StateRepair {
         if (lost.isEmpty()) {
             return;
         }
-        boolean hasLostOnlyLog = files.lostLog().isPresent()
-                && !files.hadOthers(DataDirectory.GROUP);
-        boolean isIrreparable = hasLostOnlyLog
-                ? isAlone(identity.peerUrls()) || files.hasNobodyToRepairIt()
-                : files.foreignVolume().isPresent() && files.hasNobodyToRepairIt();
-        if (isIrreparable) {
+        Optional<String> lostLog = files.lostLog();
+        if (lostLog.isPresent() && !files.hadOthers(DataDirectory.GROUP)) {
+            if (isAlone(identity.peerUrls()) || files.hasNobodyToRepairIt()) {
+                throw irreparableMismatch(lostLog.get(), RESCUE_OF_DATABASE);
+            }
+        } else if (files.foreignVolume().isPresent() && files.hasNobodyToRepairIt()) {
             throw irreparableMismatch(lost.get());
         }
     }

@@ -60,7 +60,8 @@ public final class MemberExport {
         Path directory = StoredMember.directory(config);
         if (!Files.isDirectory(config.walDir())) {
             throw new StartException("there is no write-ahead log in " + config.walDir()
-                    + ": set --wal-dir to the directory that contains it");
+                    + ": set --wal-dir to the directory that contains it. If the log is lost for good, create the"
+                    + " directory empty, to save only the database");
         }
         DirectoryLock lock = lock(directory, config);
         try (lock) {

@@ -87,6 +87,7 @@ class FactsTest {
         "JOINS | warning vote: m1 does not vote until it has caught up",
         "ASKS | warning vote: m1 does not vote yet: it is waiting for a majority",
         "LOST_DATA | warning vote: m1 has lost data",
+        "LACKS_VOLUME | warning vote: m1 has lost data and does not vote: its directories have different markers",
         "STRAY | problem vote: m1 does not vote: its log may have diverged",
         "LEFT_BEHIND | problem vote: m1 votes alone, as a single-member cluster"})
     void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
