@@ -68,8 +68,8 @@
  * {@code LogStart} explains when a member with an empty disk may bootstrap a new group.
  *
  * <p>In docs/spec, Recovery.tla models the detection, Binding.tla and BindingLiveness.tla the repair, and Promotion.tla the
- * catch-up. Directories.tla models new directories, history IDs and the data that a repair replaces. OlderPeers.tla models peers that are
- * too old. The classes name the other models. A model lists its rules, and the model checker finds a failure without
+ * catch-up. Directories.tla models new directories, history IDs and the data that a repair replaces, and Volumes.tla the markers.
+ * OlderPeers.tla models peers that are too old. The classes name the other models. A model lists its rules, and the model checker finds a failure without
  * any one of them.
  */
 @NullMarked
