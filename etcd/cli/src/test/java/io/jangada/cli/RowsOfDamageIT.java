@@ -113,7 +113,7 @@ class RowsOfDamageIT {
 
     @Row("the log and the state do not match")
     void adviceRescuesTheDatabaseOfAMemberWithoutItsLog(Scene scene) throws Exception {
-        Host host = scene.host("m1").serve();
+        Host host = scene.cluster(1).getFirst();
         host.put("key", "kept");
         scene.assertRefused(without("member/wal", host));
         assertThat(host.refusal()).contains("snapshot save --data-dir").doesNotContain("*.marker");

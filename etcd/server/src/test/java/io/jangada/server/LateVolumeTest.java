@@ -40,7 +40,8 @@ class LateVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"log, has no log", "data, has no marker", "data/member/db, has no marker"})
-    void onlyMemberChangesNothingUntilItsVolumeIsBack(String volume, String cause) throws Exception {
+    void onlyMemberChangesNothingUntilItsVolumeIsBack(String volume, String cause)
+            throws Exception {
         ServerConfig config = written(folder.resolve("true"), TRUE);
         Path place = folder.resolve("true").resolve(volume);
         Files.move(place, folder.resolve("away"));

@@ -56,7 +56,8 @@ public record MarkerFiles(Disk disk, Path directory) {
      */
     void commit(String marker) throws IOException {
         if (disk.exists(directory.resolve(marker + PREPARED))) {
-            disk.rename(directory.resolve(marker + PREPARED), directory.resolve(marker + COMMITTED));
+            disk.rename(directory.resolve(marker + PREPARED),
+                    directory.resolve(marker + COMMITTED));
             disk.syncDirectory(directory);
         }
         List<String> others = names().stream().filter(name -> !name.equals(marker + COMMITTED))

@@ -92,8 +92,8 @@ public final class MixedVolumes {
     /** Whether the log of {@code group} may come from another volume than its state, although the markers match. Changes nothing; blocks. */
     public static boolean hasMixedLog(Volumes volumes, long group) throws IOException {
         return !volumes.areUnmarked() && MemberFile.readStored(volumes.disk(),
-                volumes.walDirectory().resolve(MemberRecord.FILE), volumes.identity())
-                .awaited.containsKey(group);
+                volumes.walDirectory().resolve(MemberRecord.FILE), volumes.identity()).awaited
+                .containsKey(group);
     }
 
     /** Whether the markers differ. */
@@ -104,7 +104,8 @@ public final class MixedVolumes {
     /** Says why {@code group} lacks a volume; empty if it does not, or if its repair has begun. */
     public Optional<String> explain(long group) {
         return mismatch.or(() -> file.saved().awaited.containsKey(group) && !file.has(group)
-                ? Optional.of("the log of group " + group + " belongs to a volume with another marker than "
+                ? Optional.of("the log of group " + group
+                        + " belongs to a volume with another marker than "
                         + volumes.snapshotDirectory())
                 : Optional.empty());
     }

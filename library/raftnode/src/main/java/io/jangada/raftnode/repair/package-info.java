@@ -1,3 +1,4 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
  * Detects that a member has lost data, keeps it from voting, and repairs it without an operator.
  *
@@ -69,8 +70,8 @@
  *
  * <p>In docs/spec, Recovery.tla models the detection, Binding.tla and BindingLiveness.tla the repair, and Promotion.tla the
  * catch-up. Directories.tla models new directories, history IDs and the data that a repair replaces, and Volumes.tla the markers.
- * OlderPeers.tla models peers that are too old. The classes name the other models. A model lists its rules, and the model checker finds a failure without
- * any one of them.
+ * OlderPeers.tla models peers that are too old. The classes name the other models. A model lists its rules, and the model checker
+ * finds a failure without any one of them.
  */
 @NullMarked
 package io.jangada.raftnode.repair;
