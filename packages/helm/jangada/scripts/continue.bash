@@ -18,7 +18,7 @@ if [ -e member ]; then
   status=$(jangada snapshot status "$snapshot" --write-out json)
   [[ $status != *'"revision":0,'* ]] || refuse "$1 has never held a key"
   rm -rf next
-  jangada snapshot restore "$snapshot" --data-dir "$PWD/next" "${@:2}"
+  jangada kubernetes-restore "$snapshot" --data-dir "$PWD/next" "${@:2}"
   old=old-$(date -u +%Y%m%dT%H%M%SZ)
   mkdir "$old"
   mv member "$old"

@@ -32,6 +32,8 @@ import io.jangada.cli.command.UserCommand;
 import io.jangada.cli.command.WatchCommand;
 import io.jangada.cli.demo.DemoCommand;
 import io.jangada.cli.internal.backup.BackupCommand;
+import io.jangada.cli.internal.chart.HistoryCommand;
+import io.jangada.cli.internal.chart.RestoreCommand;
 import io.jangada.cli.internal.chart.RolloutCommand;
 import io.jangada.cli.internal.groups.GroupsCommand;
 import io.jangada.cli.internal.server.ServerCommand;
@@ -67,7 +69,8 @@ public record Tool(String program, Class<?> root, List<Class<?>> commands) {
     /** Commands for clusters that etcd does not have. */
     private static final List<Class<?>> OURS = List.of(TraceCommand.class, DoctorCommand.class,
             TopCommand.class, DuCommand.class, UndoCommand.class,
-            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, GroupsCommand.class,
+            BenchCommand.class, BackToEtcdCommand.class, RolloutCommand.class, HistoryCommand.class,
+            RestoreCommand.class, GroupsCommand.class,
             BackupCommand.class);
     private static final List<Class<?>> SERVERS = List.of(ServerCommand.class,
             DemoCommand.class);

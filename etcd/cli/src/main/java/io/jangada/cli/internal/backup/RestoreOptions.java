@@ -51,6 +51,13 @@ public final class RestoreOptions {
     @Option(names = "--mark-compacted", description = "Mark all earlier revisions as compacted, which cancels watches on them. Requires --bump-revision.")
     private boolean markCompacted;
 
+    private long addedBump;
+
+    /** Raises the revision by this much more than the flags say, and marks it compacted. */
+    public void addBump(long revisions) {
+        addedBump = revisions;
+    }
+
     /** Refuses wrong flags and a used data directory, before a long download. */
     void check() throws ConfigException, StartException, IOException {
         SnapshotRestore.check(config(), bump());
@@ -79,6 +86,10 @@ public final class RestoreOptions {
         }
         System.out.println("restored " + origin + " to " + target() + ": revision "
                 + status.revision() + ", " + status.rows() + " rows");
+        if (addedBump != 0) {
+            StandardError.say("bumped the revision by " + bump.revisions()
+                    + " and compacted the history, so that clients reload their data");
+        }
         String members = initialCluster.isEmpty()
                 ? name + "=" + initialAdvertisePeerUrls
                 : initialCluster;
@@ -135,7 +146,8 @@ public final class RestoreOptions {
                     "--mark-compacted is required if --bump-revision > 0, and disallowed otherwise");
         }
         try {
-            return new RevisionBump(bumpRevision, markCompacted);
+            RevisionBump given = new RevisionBump(bumpRevision, markCompacted);
+            return addedBump == 0 ? given : new RevisionBump(given.revisions() + addedBump, true);
         } catch (IllegalArgumentException refused) {
             throw CommandFailure.badArguments("--bump-revision: " + refused.getMessage());
         }

@@ -6,6 +6,9 @@
  *
  * <p>{@link io.jangada.cli.internal.chart.PodStart} holds back a member with an empty volume until it may bootstrap or join a cluster.
  * {@code FoundingRules} explains when.
+ *
+ * <p>The scripts of the backup and restore jobs call {@link io.jangada.cli.internal.chart.HistoryCommand} and
+ * {@link io.jangada.cli.internal.chart.RestoreCommand}.
  */
 @NullMarked
 package io.jangada.cli.internal.chart;

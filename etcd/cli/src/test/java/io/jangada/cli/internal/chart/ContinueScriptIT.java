@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.RangeResponse;
 import io.jangada.cli.Program;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
@@ -71,8 +72,11 @@ class ContinueScriptIT {
         try (EtcdServer member = start(urls.flags(data, List.of(urls, MemberUrls.free("db-0"))),
                 "existing")) {
             member.ready().join();
-            call(kv -> assertThat(
-                    kv.range(RangeRequest.newBuilder().setKey(KEY).build()).getCount()).isOne());
+            call(kv -> {
+                RangeResponse found = kv.range(RangeRequest.newBuilder().setKey(KEY).build());
+                assertThat(found.getCount()).isOne();
+                assertThat(found.getHeader().getRevision()).isGreaterThan(1_000_000_000);
+            });
         }
     }
 
