@@ -15,6 +15,11 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 {{- if le (len .Release.Name) 45 }}{{ .Release.Name }}{{ else }}{{ trunc 37 .Release.Name }}{{ sha256sum .Release.Name | trunc 8 }}{{ end }}
 {{- end }}
 
+{{/* The name of the continuous backup's Deployment and Service; empty if the release has none. */}}
+{{- define "jangada.continuousBackup" -}}
+{{- if or (.Values.continuousBackup).claimName (.Values.continuousBackup).s3Url }}{{ include "jangada.jobPrefix" . }}-continuous-backup{{ end }}
+{{- end }}
+
 {{/* The container of a client of the cluster. It ends with the list of mounts. The context may also have Hosts, Resources and S3. */}}
 {{- define "jangada.client" -}}
 {{- $scheme := empty .Values.tls.clientSecret | ternary "http" "https" }}
@@ -86,6 +91,10 @@ spec:
         {{- end }}
         {{- if eq (last .) "shrink" }}
         - --shrink
+        {{- else }}
+        {{- with include "jangada.continuousBackup" $top }}
+        - --continuous-backup={{ . }}
+        {{- end }}
         {{- end }}
       {{- include "jangada.client" $top | nindent 6 }}
   volumes:

@@ -1,5 +1,6 @@
-{{- $backup := .Values.continuousBackup | default dict }}
-{{- if or $backup.claimName $backup.s3Url }}
+{{- $name := include "jangada.continuousBackup" . }}
+{{- if $name }}
+{{- $backup := .Values.continuousBackup }}
 {{- $labels := include "jangada.jobLabels" (list . "continuous-backup") }}
 {{- $s3 := and $backup.s3Url .Values.s3 | default dict }}
 {{- /* To continue its chain after a rolling restart, the backup must reach each member. */}}
@@ -8,7 +9,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "jangada.jobPrefix" . }}-continuous-backup
+  name: {{ $name }}
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
@@ -44,6 +45,7 @@ spec:
             - name: metrics
               containerPort: {{ .Values.ports.metrics }}
           # This must not depend on the cluster: "helm --wait" starts the rollout job only once this pod is ready.
+          # That job then waits until the backup works.
           readinessProbe:
             httpGet:
               path: /metrics
@@ -67,7 +69,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "jangada.jobPrefix" . }}-continuous-backup
+  name: {{ $name }}
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}

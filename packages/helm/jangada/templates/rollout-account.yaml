@@ -28,6 +28,12 @@ rules:
     resources: [statefulsets]
     resourceNames: [{{ quote .Release.Name }}]
     verbs: [get]
+  {{- with include "jangada.continuousBackup" . }}
+  - apiGroups: [apps]
+    resources: [deployments]
+    resourceNames: [{{ quote . }}]
+    verbs: [get]
+  {{- end }}
   - apiGroups: [""]
     resources: [pods, persistentvolumeclaims]
     verbs: [list]

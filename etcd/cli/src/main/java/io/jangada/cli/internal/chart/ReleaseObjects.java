@@ -91,6 +91,14 @@ record ReleaseObjects(ApiServer api, String namespace, String name) {
         return new Release(set.number("spec", "replicas"), pods, claims, isFounded, isShrinking);
     }
 
+    /** The continuous backup, whose Deployment has this name. */
+    BackupCheck backup(String deployment) throws IOException {
+        return new BackupCheck(
+                api.get("/apis/apps/v1/namespaces/" + namespace + "/deployments/" + deployment),
+                pods("jangada-continuous-backup")
+                        .filter(pod -> !pod.has("metadata", "deletionTimestamp")).toList());
+    }
+
     private static Release.Pod pod(Fields pod, Fields set) {
         Duration minReady = Duration.ofSeconds(set.number("spec", "minReadySeconds"));
         String revision = pod.text("metadata", "labels", "controller-revision-hash");

@@ -5,7 +5,6 @@ import io.jangada.cli.print.StandardError;
 import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Takes the steps that {@link RolloutRules} chooses, and logs them. After a step that failed, it looks at the release again. For one thread. */
 final class Rollout {
@@ -15,19 +14,24 @@ final class Rollout {
     private final ReleaseObjects objects;
     private final Members members;
 
+    /** Chooses the next step. */
+    interface Rules {
+        Step next(Release seen) throws IOException;
+    }
+
     Rollout(ReleaseObjects objects, Members members) {
         this.objects = objects;
         this.members = members;
     }
 
     /** Returns when {@code rules} have no more steps. A pod may be down for days, so the pauses grow while nothing changes. */
-    void run(Function<Release, Step> rules) throws InterruptedException {
+    void run(Rules rules) throws InterruptedException {
         String last = "";
         long pauseMillis = 0;
         while (true) {
             String outcome;
             try {
-                Step step = rules.apply(objects.look());
+                Step step = rules.next(objects.look());
                 outcome = take(step);
                 if (step instanceof Step.Done) {
                     StandardError.say(outcome);

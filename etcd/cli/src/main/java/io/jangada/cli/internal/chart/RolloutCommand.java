@@ -33,6 +33,9 @@ public final class RolloutCommand implements Callable<Integer> {
     @Option(names = "--shrink", description = "Only remove the members of the pods that exceed --members. This step runs before their pods are deleted.")
     private boolean shrinks;
 
+    @Option(names = "--continuous-backup", paramLabel = "DEPLOYMENT", description = "At the end, wait until this continuous backup works.")
+    private String backup = "";
+
     /** Flags that picocli will set. */
     public RolloutCommand() {}
 
@@ -47,7 +50,10 @@ public final class RolloutCommand implements Callable<Integer> {
         var members = new Members(client, peerUrls);
         new Rollout(objects, members).run(seen -> {
             var rules = new RolloutRules(seen, wanted, members::ids);
-            return shrinks ? rules.shrink() : rules.rollOut();
+            Step step = shrinks ? rules.shrink() : rules.rollOut();
+            return step instanceof Step.Done && !backup.isEmpty()
+                    ? objects.backup(backup).step()
+                    : step;
         });
         return 0;
     }
