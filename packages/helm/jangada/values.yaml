@@ -36,6 +36,9 @@ tls:
   clientSecret: ""
   # You cannot turn peer TLS on or off after the installation.
   peerSecret: ""
+  # Without peer TLS, any pod that reaches the peer port can read and write all keys. So an installation with clientSecret or
+  # auth.rootSecret needs either peerSecret or this value. Set it only if a network policy or a service mesh protects that port.
+  allowOpenPeerPort: false
 
 auth:
   # A secret with the username and password of a user with the role root. Once you enable authentication, the chart's jobs need it for
@@ -47,7 +50,7 @@ backup:
   schedule: ""
   # A PersistentVolumeClaim of yours for the files. It outlives the release.
   claimName: ""
-  # How many backup files of this release to keep.
+  # How many snapshots of the running cluster to keep. Those of an earlier cluster stay until you delete them.
   keep: 24
 
 # Runs "jangada backup run", if you set either claimName or s3Url.
@@ -98,9 +101,9 @@ restore:
   at: ""
   # The continuous backup's directory in the claim. The release's name if empty.
   directory: ""
-  # The file's name. The newest backup of a release with this name if empty.
+  # The file's name. If empty, the newest snapshot of a release with this name, provided that all are from one cluster.
   file: ""
-  # More flags for "jangada snapshot restore" or "jangada backup restore", such as --bump-revision=1000000 and --mark-compacted.
+  # More flags for the restore, such as --chain=2. Each restore bumps the revision and marks it compacted, unless you add --keep-revisions.
   flags: []
 
 # Resources of the rollout and backup jobs. A restore gets the resources of a member.

@@ -90,3 +90,8 @@ resources:
   requests:
     storage: {{ toJson .Values.storage.size }}
 {{- end }}
+
+{{/* Not empty if the values protect the client port, but neither protect the peer port nor accept that it is open. */}}
+{{- define "jangada.exposesPeerPort" -}}
+{{- if and (or .Values.tls.clientSecret (.Values.auth).rootSecret) (not .Values.tls.peerSecret) (not .Values.tls.allowOpenPeerPort) }}true{{ end }}
+{{- end }}

@@ -2,7 +2,7 @@
 Refuses what values.schema.json cannot see. Makes no object. restore-checks.yaml checks the restore values.
 
 With --reuse-values, Helm takes the defaults of the installed chart. So all templates must do without the values that an earlier chart
-lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResources, runAsUser, and the pods' labels and annotations.
+lacks: minReadySeconds, tls.allowOpenPeerPort, auth, backup, continuousBackup, s3, restore, jobResources, runAsUser, and the pods' labels and annotations.
 */}}
 {{- if or (gt (len .Release.Name) 52) (contains "." .Release.Name) }}
 {{- fail (printf "the release is called %q, but Kubernetes allows its StatefulSet at most 52 characters, and no dot: choose a different release name" .Release.Name) }}
@@ -13,6 +13,11 @@ lacks: minReadySeconds, auth, backup, continuousBackup, s3, restore, jobResource
 {{- end }}
 {{- if ne (values .Values.ports | toStrings | uniq | len) 3 }}
 {{- fail (printf "ports.client, ports.peer and ports.metrics must differ: %s" (toJson .Values.ports)) }}
+{{- end }}
+{{- /* An upgrade cannot turn peer TLS on, so NOTES.txt only warns there. */}}
+{{- if and .Release.IsInstall (include "jangada.exposesPeerPort" .) }}
+{{- fail (cat "tls.clientSecret and auth.rootSecret need tls.peerSecret: without it, any pod can read and write all keys through the peer port."
+  "If a network policy protects that port, or the release already runs without peer TLS, set tls.allowOpenPeerPort=true") }}
 {{- end }}
 {{- if and (.Values.backup).schedule (not .Values.backup.claimName) }}
 {{- fail "backup.schedule needs backup.claimName" }}

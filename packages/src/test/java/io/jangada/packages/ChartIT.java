@@ -89,7 +89,7 @@ class ChartIT {
 
     @Test
     void theContinuousBackupReachesAllMembersAndS3AndIsNoMember() throws Exception {
-        String yaml = Chart.yaml("tls.clientSecret=c", "continuousBackup.s3Url=s3://b/p",
+        String yaml = Chart.yaml("tls.clientSecret=c", "tls.allowOpenPeerPort=true", "continuousBackup.s3Url=s3://b/p",
                 "continuousBackup.flags={--keep=30d}", "s3.endpoint=https://store", "s3.region=r",
                 "s3.addressingStyle=virtual", "s3.sse=aws:kms", "s3.kmsKeyId=k",
                 "s3.stsEndpoint=https://sts",
@@ -115,6 +115,22 @@ class ChartIT {
         assertThat(container.getVolumeMounts()).map(V1VolumeMount::getName).containsExactly("tmp",
                 "client", "s3");
         assertThat(pod.getVolumes()).map(V1Volume::getName).containsExactly("tmp", "client", "s3");
+    }
+
+    @Test
+    void anExistingReleaseWithAnOpenPeerPortCanBeUpgraded() throws Exception {
+        assertThat(Programs.run("helm", "template", Built.file(".tgz").toString(), "--is-upgrade",
+                "--set=tls.clientSecret=c,auth.rootSecret=root,tls.allowOpenPeerPort=null"))
+                .contains("--client-cert-auth");
+    }
+
+    @Test
+    void onlyTheRolloutJobWaitsForTheContinuousBackup() throws Exception {
+        String yaml = Chart.yaml("continuousBackup.claimName=c");
+
+        assertThat(yaml).containsOnlyOnce("--continuous-backup=").contains("[deployments]");
+        assertThat(Chart.first(V1Job.class, yaml).toString()).contains("jangada-rollout",
+                "--continuous-backup=jangada-continuous-backup");
     }
 
     @Test
@@ -144,6 +160,8 @@ class ChartIT {
             tls: {clientsecret: mine}            | clientsecret
             tls: {peerSecret: true}              | peerSecret
             tls: {peerSecret: "a b"}             | peerSecret
+            tls: {clientSecret: mine}            | need tls.peerSecret
+            auth: {rootSecret: root}             | need tls.peerSecret
             image: {tag: 1.10}                   | tag
             image: {tag: 1.0}                    | image.tag was read as the number 1
             image: {pullSecrets: [login]}        | pullSecrets

@@ -44,7 +44,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         Files.writeString(terminal.file("claim.yaml"), CLAIM);
         terminal.run("kubectl create -f claim.yaml");
         release.install(SECURED + CONTINUOUS);
-        awaitFirstSnapshot();
+        assertHasSnapshot();
         release.verify("install with TLS and a continuous backup", 3, "a");
 
         terminal.run("kubectl exec jangada-0 -- etcdctl user add root:" + Client.PASSWORD
@@ -57,10 +57,12 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
     }
 
     void scheduleSnapshots() throws Exception {
-        String oldest = "jangada_20200101T000000Z.db";
-        String foreign = "jangada-2_20200101T000000Z.db";
+        String ending = "T000000Z_" + terminal.run(IN_BACKUP_POD + "jangada kubernetes-history"
+                + Release.PATIENT).strip() + ".db";
+        String oldest = "jangada_20200101" + ending;
+        String foreign = "jangada-2_20200101" + ending;
         terminal.run(IN_BACKUP_POD
-                + "touch /backups/{%s,%s,jangada_20200102T000000Z.db}".formatted(oldest, foreign));
+                + "touch /backups/{%s,%s,jangada_20200102%s}".formatted(oldest, foreign, ending));
         release.upgrade("--set 'backup.schedule=* * * * *,backup.claimName=backups,backup.keep=2'");
         // The controller makes up for a missed run at once, so the test need not wait for the full minute.
         terminal.run(
@@ -81,13 +83,10 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
                 .contains("an upgrade cannot repeat a failed restore");
         assertThat(cluster.pods()).isEmpty();
 
-        release.restore(0, restoring() + SECURED + CONTINUOUS
-                + ",'restore.flags={--bump-revision=1000000,--mark-compacted}'" + Release.WAIT,
-                revision);
+        release.restore(0, restoring() + SECURED + CONTINUOUS + Release.WAIT, revision);
         release.verify("restore the newest snapshot to three members, after a failed restore", 3,
                 "a");
-        assertThat(cluster.checkedRevision()).isGreaterThan(1_000_000);
-        awaitFirstSnapshot();
+        assertThat(cluster.checkedRevision()).isGreaterThan(1_000_000_000);
         assertThat(terminal.run(IN_BACKUP_POD + "ls /backups/jangada/chain-000002"))
                 .contains(".manifest.gz");
     }
@@ -99,7 +98,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         release.restore(0,
                 restoring() + SECURED + ",members=1,restore.directory=jangada,restore.at="
                         + revision
-                        + ",'restore.flags={--chain=1,--bump-revision=1000,--mark-compacted}'",
+                        + ",'restore.flags={--chain=1,--keep-revisions,--bump-revision=1000,--mark-compacted}'",
                 revision);
         release.verify("restore a revision of a continuous backup's earlier chain", 1, "a");
         assertThat(cluster.revisionAfter(revision)).isEqualTo(revision + 1001);
@@ -116,7 +115,7 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
             String values = "--set members=1,s3.region=us-east-1,s3.credentialsSecret=s3,s3.endpoint="
                     + S3_URL;
             release.install(values + ",continuousBackup.s3Url=s3://backups/orders");
-            awaitFirstSnapshot();
+            assertHasSnapshot();
             release.verify("back up to S3", 1, "a");
             awaitBackup("s3://backups/orders");
 
@@ -127,8 +126,10 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         }
     }
 
-    private void awaitFirstSnapshot() throws Exception {
-        terminal.awaitLog("app.kubernetes.io/name=jangada-continuous-backup", "saved a snapshot");
+    /** Helm has waited for it. */
+    private void assertHasSnapshot() throws IOException {
+        assertThat(terminal.run("kubectl logs deployment/jangada-continuous-backup"))
+                .contains("saved a snapshot");
     }
 
     /** Waits until the continuous backup has all checked writes. */
