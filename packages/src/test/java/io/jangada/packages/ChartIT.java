@@ -89,7 +89,8 @@ class ChartIT {
 
     @Test
     void theContinuousBackupReachesAllMembersAndS3AndIsNoMember() throws Exception {
-        String yaml = Chart.yaml("tls.clientSecret=c", "tls.allowOpenPeerPort=true", "continuousBackup.s3Url=s3://b/p",
+        String yaml = Chart.yaml("tls.clientSecret=c", "tls.allowOpenPeerPort=true",
+                "continuousBackup.s3Url=s3://b/p",
                 "continuousBackup.flags={--keep=30d}", "s3.endpoint=https://store", "s3.region=r",
                 "s3.addressingStyle=virtual", "s3.sse=aws:kms", "s3.kmsKeyId=k",
                 "s3.stsEndpoint=https://sts",

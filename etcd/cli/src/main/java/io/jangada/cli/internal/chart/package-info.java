@@ -1,3 +1,4 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 /**
  * The programs of the Helm chart.
  *

@@ -31,14 +31,18 @@ class BackupCheckTest {
                                         .getBytes(StandardCharsets.UTF_8));
                     }
                 });
-        Fields deployment = json("""
-                {"metadata": {"generation": 2}, "status": {"observedGeneration": %d, "replicas": 1, "updatedReplicas": %d}}
-                """.formatted(observed, updated));
-        Fields pod = json("""
-                {"spec": {"containers": [{"name": "backup", "ports": [{"name": "metrics", "containerPort": %d}]}]},
-                 "status": {"podIP": "%s", "phase": "%s", "startTime": "1970-01-01T00:16:40Z"}}
-                """.formatted(backup.getAddress().getPort(),
-                InetAddress.getLoopbackAddress().getHostAddress(), phase));
+        Fields deployment = json(
+                """
+                        {"metadata": {"generation": 2}, "status": {"observedGeneration": %d, "replicas": 1, "updatedReplicas": %d}}
+                        """
+                        .formatted(observed, updated));
+        Fields pod = json(
+                """
+                        {"spec": {"containers": [{"name": "backup", "ports": [{"name": "metrics", "containerPort": %d}]}]},
+                         "status": {"podIP": "%s", "phase": "%s", "startTime": "1970-01-01T00:16:40Z"}}
+                        """
+                        .formatted(backup.getAddress().getPort(),
+                                InetAddress.getLoopbackAddress().getHostAddress(), phase));
         backup.start();
         try {
             assertThat(new BackupCheck(deployment, List.of(pod)).step()).asString()

@@ -76,7 +76,8 @@ class SnapshotScriptsIT {
     private long revision(String data) throws Exception {
         try (var _ = start(data)) {
             return Long.parseLong(Pattern.compile("\"revision\":(\\d+)")
-                    .matcher(shell(0, "jangada get key -w=json")).results().findFirst().orElseThrow()
+                    .matcher(shell(0, "jangada get key -w=json")).results().findFirst()
+                    .orElseThrow()
                     .group(1));
         }
     }
