@@ -56,6 +56,9 @@ public final class Site {
     static final String PASSWORD = "secret";
     static final ByteString ALL = bytes("\0");
 
+    /** One of the few linearizable reads that a standby serves. */
+    private static final RangeRequest PROBE = RangeRequest.newBuilder().setKey(ALL)
+            .setCountOnly(true).build();
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
     private final List<LoggedProcess> members = new ArrayList<>();
@@ -86,7 +89,7 @@ public final class Site {
             await(members.get(i).says(LoggedProcess.READY)::output, () -> {
                 channel.resetConnectBackoff();
                 return KVGrpc.newBlockingStub(channel).withDeadlineAfter(Duration.ofSeconds(2))
-                        .range(RangeRequest.newBuilder().setKey(ALL).build()).hasHeader();
+                        .range(PROBE).hasHeader();
             });
             asApp.get(i).resetConnectBackoff();
         }
@@ -230,7 +233,7 @@ public final class Site {
     }
 
     long revision() {
-        return kv().range(RangeRequest.newBuilder().setKey(ALL).build()).getHeader().getRevision();
+        return kv().range(PROBE).getHeader().getRevision();
     }
 
     /** The TTL of each lease. */
@@ -253,7 +256,7 @@ public final class Site {
 
     private List<Object> state() {
         return List.of(revision(), hashes(0), leases(),
-                kv().range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setCountOnly(true)
+                kv().range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setCountOnly(true).setSerializable(true)
                         .build()).getCount());
     }
 

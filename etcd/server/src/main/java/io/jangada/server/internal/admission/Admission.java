@@ -1,17 +1,21 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.admission;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.server.internal.call.ReadGate;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.methods.ApiMethod;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a method's row to the member's state, for one call. Each refusal is null if the call may go on. Immutable. */
-final class Admission {
+final class Admission implements ReadGate {
     private static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader",
             Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> API_VERSION = Metadata.Key.of("client-api-version",
@@ -22,17 +26,29 @@ final class Admission {
             .withDescription("jangada: a snapshot is filling this standby");
     private static final Status READ_ONLY = Status.FAILED_PRECONDITION
             .withDescription("jangada: this cluster is a standby, and refuses writes");
+    private static final Status STALE = Status.FAILED_PRECONDITION
+            .withDescription("jangada: this cluster is a standby, and refuses linearizable reads");
+    /** Clients retry this code, and the switch may yet be aborted. */
+    private static final Status SWITCHING = Status.UNAVAILABLE
+            .withDescription("jangada: a switch to another cluster has closed this one");
+    /** The reads with which tools test a member's quorum: of {@code etcdctl endpoint health} and {@code doctor}, and of {@code snapshot save}. */
+    private static final List<RangeRequest> PROBES = List.of(
+            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build(),
+            RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true)
+                    .build());
 
     private final MemberState member;
     private final ApiMethod method;
     private final boolean beganOnLearner;
+    private final boolean isOfTool;
     private final boolean ignoresStandby;
 
     Admission(MemberState member, ApiMethod method, Metadata headers) {
         this.member = member;
         this.method = method;
         beganOnLearner = member.isLearner();
-        ignoresStandby = isStandby() && headers.containsKey(Restrictions.READS_UNFINISHED);
+        isOfTool = headers.containsKey(Restrictions.READS_UNFINISHED);
+        ignoresStandby = isOfTool && isStandby();
     }
 
     /** Whether the client would rather move to another member than wait for a leader. */
@@ -62,6 +78,14 @@ final class Admission {
                 && !(request instanceof RangeRequest range && range.getSerializable())
                         ? EtcdError.NOT_SUPPORTED_FOR_LEARNER.status()
                         : null;
+    }
+
+    @Override
+    public Optional<Status> refusalOfRead(Object request) {
+        if ((!isStandby() && !member.isFenced()) || isOfTool || PROBES.contains(request)) {
+            return Optional.empty();
+        }
+        return Optional.of(isStandby() ? STALE : SWITCHING);
     }
 
     /** The reason among the {@link Restrictions}, which also end an open stream. */
@@ -95,9 +119,14 @@ final class Admission {
         }
         return switch (method.onStandby()) {
             case YES -> null;
-            case NO -> isStandby() ? READ_ONLY : null;
+            case NO -> isStandby() ? READ_ONLY : refusalOfFence();
             case FILLED -> member.standby().getFilledTo().isEmpty() ? null : FILLING;
         };
+    }
+
+    /* The other cluster opens before this one becomes a standby, and knows nothing of a renewal here. */
+    private @Nullable Status refusalOfFence() {
+        return member.isFenced() ? SWITCHING : null;
     }
 
     private boolean isStandby() {

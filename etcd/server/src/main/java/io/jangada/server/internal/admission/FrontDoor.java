@@ -50,7 +50,7 @@ public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source
         }
         var admitted = new AdmittedCall<>(call, headers, admission, permit, timing);
         boolean waits = method.checked() == ApiMethod.Checked.WAITING;
-        RequestContext context = arrived.admitted(permit, timing);
+        RequestContext context = arrived.admitted(permit, timing, admission);
         var events = admitted.deliverTo(service
                 .start(waits ? context.withDrain(admitted.newDrain()) : context, admitted,
                         headers));

@@ -18,6 +18,9 @@ public interface MemberState {
     /** Whether the member has lost data, and no leader has replaced its state yet. */
     boolean hasLoss();
 
+    /** Whether a switch has blocked the cluster's writes. */
+    boolean isFenced();
+
     StandbyRecord standby();
 
     /** Whether authentication is on. */

@@ -31,6 +31,11 @@ public record ServingMember(LocalMember member, Restrictions restrictions, AuthS
     }
 
     @Override
+    public boolean isFenced() {
+        return restrictions.isFenced();
+    }
+
+    @Override
     public StandbyRecord standby() {
         return restrictions.standby();
     }

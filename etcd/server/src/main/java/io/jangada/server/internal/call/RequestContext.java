@@ -6,7 +6,7 @@ import io.jangada.server.internal.scheduler.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that belongs to one call besides its messages. The transport creates it, the front door adds the permit and the timing, and
+ * All that belongs to one call besides its messages. The transport creates it, the front door adds the permit, the timing and the gate, and
  * the services pass it on as an argument. Any thread may use it. The permit changes with each request of a stream.
  *
  * @param lifetime is cancelled when the call is over: answered, cancelled, or past its deadline
@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param transport null for work without a client
  * @param permit knows the caller
  * @param timing has the trace
+ * @param gate may refuse linearizable reads
  * @param drain is cancelled when the member begins a clean stop; only for calls that wait in a queue
  */
 public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport,
-        Permit permit, Timing timing, Context drain) {
+        Permit permit, Timing timing, ReadGate gate, Context drain) {
 
     /** For work without a client. */
     public static final RequestContext NONE = new RequestContext(Context.ROOT, Ticket.UNSCHEDULED,
@@ -25,22 +26,22 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
 
     /** The context of a call that has not passed the front door yet. */
     public RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport) {
-        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, Context.ROOT);
+        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, ReadGate.OPEN, Context.ROOT);
     }
 
     /** The context of the call behind the front door. */
-    public RequestContext admitted(Permit given, Timing begun) {
-        return new RequestContext(lifetime, ticket, transport, given, begun, drain);
+    public RequestContext admitted(Permit given, Timing begun, ReadGate reads) {
+        return new RequestContext(lifetime, ticket, transport, given, begun, reads, drain);
     }
 
     /** This context with another {@link #drain}. */
     public RequestContext withDrain(Context value) {
-        return new RequestContext(lifetime, ticket, transport, permit, timing, value);
+        return new RequestContext(lifetime, ticket, transport, permit, timing, gate, value);
     }
 
     /** For work that a call waits for before it has a caller. */
     public static RequestContext timedBy(Timing timing) {
-        return NONE.admitted(Permit.NONE, timing);
+        return NONE.admitted(Permit.NONE, timing, ReadGate.OPEN);
     }
 
     /** The cache misses of the call's connection. */

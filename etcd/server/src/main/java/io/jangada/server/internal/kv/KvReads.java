@@ -2,6 +2,7 @@
 package io.jangada.server.internal.kv;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.RangeStreamResponse;
@@ -11,6 +12,7 @@ import io.jangada.server.internal.apply.TxnReader;
 import io.jangada.server.internal.auth.AccessControl;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.turns.ScheduledCall;
+import java.util.Optional;
 
 /** The reads of the KV service. Their requests are checked already. Thread-safe; no method blocks. */
 public final class KvReads {
@@ -26,13 +28,13 @@ public final class KvReads {
     }
 
     public void range(RangeRequest request, ScheduledCall<RangeResponse> call) {
-        permit(call, request.getSerializable(),
+        permit(call, request, request.getSerializable(),
                 readCall(call, new RangeRead(member, counts, request),
                         RangeResponse.getDefaultInstance())::begin);
     }
 
     public void txn(TxnRequest request, ScheduledCall<TxnResponse> call) {
-        permit(call, TxnReader.isSerializable(request),
+        permit(call, request, TxnReader.isSerializable(request),
                 readCall(call,
                         new TxnCall(member, counts, access, call.context().permit()::renewedCaller,
                                 request),
@@ -40,7 +42,7 @@ public final class KvReads {
     }
 
     public void stream(RangeRequest request, ScheduledCall<RangeStreamResponse> call) {
-        permit(call, request.getSerializable(), new RangeStream(call, request)::resume);
+        permit(call, request, request.getSerializable(), new RangeStream(call, request)::resume);
     }
 
     private <T extends Message, R extends Read<T> & LongRead> ReadCall<T> readCall(
@@ -50,11 +52,21 @@ public final class KvReads {
                 : new ReadCall<>(call, read);
     }
 
-    private void permit(ScheduledCall<?> call, boolean isSerializable, Runnable read) {
+    private void permit(ScheduledCall<?> call, Message request, boolean isSerializable, Runnable read) {
         if (isSerializable) {
             read.run();
         } else {
-            member.readIndex(call.context(), call.loop(), call.guarded(read), call::fail);
+            member.readIndex(call.context(), call.loop(),
+                    call.guarded(() -> readUnlessStale(call, request, read)), call::fail);
+        }
+    }
+
+    private static void readUnlessStale(ScheduledCall<?> call, Message request, Runnable read) {
+        Optional<Status> refusal = call.context().gate().refusalOfRead(request);
+        if (refusal.isPresent()) {
+            call.out().onError(refusal.get().asRuntimeException());
+        } else {
+            read.run();
         }
     }
 }

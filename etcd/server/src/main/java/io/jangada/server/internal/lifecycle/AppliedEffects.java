@@ -10,6 +10,7 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.server.config.CompactionPace;
 import io.jangada.server.internal.admission.Restrictions;
 import io.jangada.server.internal.apply.ApplyObserver;
+import io.jangada.server.internal.apply.Fences;
 import io.jangada.server.internal.apply.StoredStandby;
 import io.jangada.server.internal.corruption.CorruptionChecker;
 import io.jangada.server.internal.lease.LeaseKeeper;
@@ -104,6 +105,7 @@ record AppliedEffects(MvccStore store, Supplier<Optional<EventLoop>> applyLoop, 
     @Override
     public void alarms(List<AlarmMember> raised) {
         corruption.alarms(raised);
+        restrictions.setFenced(raised.stream().anyMatch(Fences::isFence));
     }
 
     @Override

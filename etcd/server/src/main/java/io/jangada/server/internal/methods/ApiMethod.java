@@ -61,7 +61,7 @@ public record ApiMethod(String name, Effect effect, Permission permission, Check
         SERIALIZABLE
     }
 
-    /** Whether a standby lets a call begin. Its state machine refuses the writes. */
+    /** Whether a standby lets a call begin. Its state machine refuses the writes, and the KV service the linearizable reads. */
     public enum OnStandby {
         YES, NO,
         /** Not while a snapshot fills the store: missing keys would mislead the client. */

@@ -1,5 +1,5 @@
 // Reads and writes keys. Each read has a limit of keys and of bytes, and each write names the revision that the user has seen.
-import {call, callWithin} from "./api.js";
+import {call, callWithin, reason} from "./api.js";
 import {keysAfter, noEnd, prefixed, toJson, within} from "./data-ranges.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
@@ -36,18 +36,32 @@ const only = answer => answer.kvs?.[0] ? keyValue(answer.kvs[0]) : null;
 export const bytesOf = all => all.reduce((sum, one) => sum + one.key.length + one.value.length, 0);
 
 /**
+ * Sends a range request. A standby refuses linearizable reads, so there it asks for the member's own copy.
+ * @param {object} request
+ * @param {number} [bytesMax]
+ */
+function readRange(request, bytesMax = Infinity) {
+  return callWithin("kv/range", request, bytesMax).catch(error => {
+    if (!/refuses linearizable reads|a switch to another cluster/.test(reason(error))) {
+      throw error;
+    }
+    return callWithin("kv/range", {...request, serializable: true}, bytesMax);
+  });
+}
+
+/**
  * The key at `revision`, or now; null if it does not exist then.
  * @param {Bytes} key
  */
 export async function read(key, revision = "0") {
-  return only(await call("kv/range", {key: btoa(key), revision}));
+  return only(await readRange({key: btoa(key), revision}));
 }
 
 /** @param {Range[]} ranges */
 export async function count(ranges) {
   let sum = 0;
   for (const range of ranges) {
-    sum += Number((await call("kv/range", {...toJson(range), count_only: true})).count ?? 0);
+    sum += Number((await readRange({...toJson(range), count_only: true})).count ?? 0);
   }
   return sum;
 }
@@ -61,7 +75,7 @@ export async function count(ranges) {
  * @returns {Promise<{found: KeyValue[], hasMore: boolean}>}
  */
 async function readPage(range, limit, content) {
-  const answer = await callWithin("kv/range", {...toJson(range), limit, keys_only: content === "keys"}, limit > 1 ? pageBytesMax : Infinity);
+  const answer = await readRange({...toJson(range), limit, keys_only: content === "keys"}, limit > 1 ? pageBytesMax : Infinity);
   return answer ? {found: (answer.kvs ?? []).map(keyValue), hasMore: answer.more === true} : readPage(range, Math.ceil(limit / 10), content);
 }
 

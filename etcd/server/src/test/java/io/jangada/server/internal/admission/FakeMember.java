@@ -42,6 +42,11 @@ public final class FakeMember implements MemberState {
     }
 
     @Override
+    public boolean isFenced() {
+        return restrictions.isFenced();
+    }
+
+    @Override
     public StandbyRecord standby() {
         return restrictions.standby();
     }

@@ -7,6 +7,7 @@ import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
+import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.internal.LeaseChanges;
 import io.jangada.api.internal.Replay;
 import io.jangada.api.internal.StandbyChange;
@@ -25,6 +26,8 @@ record Migration(Script script) {
     private static final long TTL_SECONDS = 600;
     private static final Status READ_ONLY = Status.FAILED_PRECONDITION
             .withDescription("jangada: this cluster is a standby, and refuses writes");
+    private static final Status STALE = Status.FAILED_PRECONDITION
+            .withDescription("jangada: this cluster is a standby, and refuses linearizable reads");
 
     Job job() {
         Request.LeaseGrant grant = new Request.LeaseGrant(LEASE, TTL_SECONDS);
@@ -43,7 +46,7 @@ record Migration(Script script) {
                 .then(step(change()
                         .setLeases(LeaseChanges.newBuilder().addGranted(EtcdWords.grant(grant)))))
                 .then(step(change().setUsers(users)))
-                .then(refusedWrites())
+                .then(refusedCalls())
                 .then(step(change().setTrial(replay)))
                 .then(step(change().setReplay(replay)))
                 .then(step(change().setCompact(2)))
@@ -52,10 +55,12 @@ record Migration(Script script) {
                 .then(step(change().setOpen(2)));
     }
 
-    private Job refusedWrites() {
+    private Job refusedCalls() {
         Mistakes early = new Mistakes(script);
         return early
                 .fails(READ_ONLY, KVGrpc.getPutMethod(), EtcdWords.put(script.put("early", 0, 0)))
+                .beside(early.fails(STALE, KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("early")).build()))
                 .beside(early.fails(READ_ONLY, Renewals.ONCE,
                         LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
     }
