@@ -19,23 +19,44 @@ import io.jangada.toolclient.reader.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps all leases of an etcd alive while it follows. It has its own thread and connection, so it goes on while the source is away. */
+/** Keeps leases alive: all those of an etcd that follows, or those that a {@link Relay} chooses. It has its own thread and connection, so it goes on while the source is away. */
 final class Renewals implements Runnable {
     private static final Duration INTERVAL = Duration.ofMillis(400);
     private static final Duration ROUND_MAX = Duration.ofSeconds(10);
 
     private final Side side;
     private volatile boolean isAboutToFollow;
+    /** Null if the cluster follows. The relay writes it. */
+    private volatile @Nullable Set<Long> chosen;
     private final Map<Long, Deadline> due = new ConcurrentHashMap<>();
     private final Set<Long> granted = ConcurrentHashMap.newKeySet();
 
     Renewals(Side side) {
         this.side = side;
+    }
+
+    /** Renews only the leases {@code ids}. The side must be connected. */
+    static Renewals of(Side side, Set<Long> ids) {
+        Renewals renewals = new Renewals(side);
+        renewals.choose(ids);
+        return renewals;
+    }
+
+    /** Replaces the leases to renew. Any thread. */
+    void choose(Set<Long> ids) {
+        chosen = Set.copyOf(ids);
+    }
+
+    /** Gives each chosen lease its full time, on the caller's thread and connection. */
+    void renewChosenAt(Side own) {
+        new Renewals(own).renew(List.copyOf(Objects.requireNonNull(chosen)));
     }
 
     /**
@@ -82,7 +103,7 @@ final class Renewals implements Runnable {
     /** Renews until the thread is interrupted. */
     @Override
     public void run() {
-        boolean isConnected = false;
+        boolean isConnected = chosen != null;
         while (!Thread.currentThread().isInterrupted()) {
             try {
                 if (!isConnected) {
@@ -90,7 +111,7 @@ final class Renewals implements Runnable {
                 }
                 renewDue();
                 isConnected = true;
-            } catch (StatusRuntimeException | CommandFailure _) { // The replay meets the same trouble, and reports it.
+            } catch (StatusRuntimeException | CommandFailure _) { // The command meets the same trouble, and reports it.
                 isConnected = false;
             }
             LockSupport.parkNanos(INTERVAL.toNanos());
@@ -103,12 +124,13 @@ final class Renewals implements Runnable {
             granted.remove(id);
             due.remove(id);
         }
-        Set<Long> all = LeaseReader.ids(side);
+        Set<Long> only = chosen;
+        Set<Long> all = only != null ? only : LeaseReader.ids(side);
         due.keySet().retainAll(all);
         List<Long> ids = all.stream()
                 .filter(id -> due.getOrDefault(id, Calls.deadline(Duration.ZERO)).isExpired())
                 .toList();
-        if (!ids.isEmpty() && (isAboutToFollow || EtcdGuard.isMarked(side))) {
+        if (!ids.isEmpty() && (only != null || isAboutToFollow || EtcdGuard.isMarked(side))) {
             renew(ids);
         }
     }

@@ -1,38 +1,53 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.migrate;
 
+import io.jangada.toolclient.reader.MemberList;
 import io.jangada.toolclient.reader.MemberMetrics;
-import io.jangada.toolclient.reader.Progress;
 import io.jangada.toolclient.reader.Side;
 import java.util.List;
 
-/** Tells whether clients still use the source after a switch. Its metrics show their streams. Stateless. */
-final class SourceClients {
-    private SourceClients() {}
+/**
+ * The clients of the source, as the metrics of its members show them.
+ *
+ * @param members of the endpoints that send metrics
+ */
+record SourceClients(List<MemberMetrics> members, int endpointCount, long voterCount) {
+    private static final String RENEWAL = "LeaseKeepAlive";
 
-    static void report(Side source, Progress progress) {
-        List<MemberMetrics> members = source.answeringEndpoints().stream()
-                .flatMap(one -> source.client().metrics(one).stream())
-                .map(MemberMetrics::new).toList();
-        long renewalCount = members.stream().mapToLong(one -> one.openCalls("LeaseKeepAlive"))
-                .sum();
+    static SourceClients of(Side source) {
+        List<String> endpoints = source.client().endpoints();
+        return new SourceClients(
+                endpoints.stream().flatMap(one -> source.client().metrics(one).stream())
+                        .map(MemberMetrics::new).toList(),
+                endpoints.size(), MemberList.of(source).members().stream()
+                        .filter(member -> !member.getIsLearner()).count());
+    }
+
+    long renewalStreamCount() {
+        return members.stream().mapToLong(one -> one.openCalls(RENEWAL)).sum();
+    }
+
+    /** Whether the metrics cover each member that runs. If one member sends metrics, a member that sends none counts as down. */
+    boolean showsAllStreams() {
+        return !members.isEmpty() && endpointCount >= voterCount;
+    }
+
+    /** Whether no client has asked any member for a renewal since that member started. */
+    boolean hasNoneRenewed() {
+        return members.size() >= voterCount
+                && members.stream().allMatch(one -> one.startedCalls(RENEWAL) == 0);
+    }
+
+    String words() {
         long watchCount = members.stream().mapToLong(one -> one.openCalls("Watch")).sum();
-        int unknownCount = source.client().endpoints().size() - members.size();
-        if (renewalCount + watchCount > 0) {
-            progress.say("the source still has clients. Streams that renew leases: " + renewalCount
-                    + ". Streams that watch: " + watchCount
-                    + ", with that of \"migrate follow\" until it ends. Point the clients at the target, and"
-                    + " run this command again for a new count.");
-        } else if (unknownCount == 0) {
-            progress.say("the source has no clients that renew leases or watch.");
+        if (renewalStreamCount() + watchCount > 0) {
+            return "the source still has clients. Streams that renew leases: "
+                    + renewalStreamCount() + ". Streams that watch: " + watchCount
+                    + ", with that of \"migrate follow\" until it ends. Run this command again for a new count.";
         }
-        if (unknownCount > 0) {
-            progress.say(unknownCount
-                    + " of the source's members do not send /metrics, so they may still have clients.");
-        }
-        progress.say(
-                "Move every client off the source. A client that stays there would believe that it still holds its"
-                        + " lock, while the target"
-                        + " grants that lock to a different client.");
+        return members.size() >= voterCount
+                ? "the source has no clients with a stream that renews leases or watches."
+                : (voterCount - members.size())
+                        + " of the source's members send no /metrics at --endpoints, so they may still have clients.";
     }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** The forms of {@code migrate switch}. Each looks, does what the {@link State} says, and looks again before it reports. */
 public final class Switch {
     /** A source must be silent for longer than an election before it counts as lost. */
-    private static final Duration SILENCE_MIN = Duration.ofSeconds(5);
+    static final Duration SILENCE_MIN = Duration.ofSeconds(5);
 
     private static final Pattern TLS_FAILURE = Pattern
             .compile("SSL|TLS|PKIX|certificate|subject alternative|handshake");
@@ -40,35 +40,43 @@ public final class Switch {
         access = new Access(move);
     }
 
-    /** Moves the writes from the source to the target, while {@link Follow} runs. */
-    public void run(boolean isForced) {
+    /**
+     * Moves the writes from the source to the target, while {@link Follow} runs. Then blocks while clients renew leases on the source.
+     *
+     * @param renewalInterval the longest time between two renewals by a client that keeps no stream open
+     */
+    public void run(boolean isForced, Duration renewalInterval) {
         if (isForced) {
             move.histories().beThorough();
         }
-        retries.run(patience, () -> {
-            Look look = Look.connect(move).proved().told();
-            Action action = look.state().ofSwitch;
-            if (action == Action.SWITCH) {
-                new Attempt(move, pauseMax, patience, retries).run(look, this::decide);
-            } else if (action == Action.FINISH_IF_FORCED && isForced) {
-                access.finish(look);
-                requireSwitched(Look.again(move).as(State.DIVERGED, look.evidence()));
-                move.progress().say("the target is open for writes. Point the clients at it.");
-                move.progress().say(
-                        "Keep the source's data: it may have writes that the target does not have.");
-            } else {
-                report(finish(look, action));
-            }
-        });
-        SourceClients.report(move.source(), move.progress());
+        try (Relay relay = new Relay(move, renewalInterval, patience)) {
+            retries.run(patience, () -> openTarget(isForced, relay));
+            relay.run();
+        }
     }
 
-    private void decide(Attempt.Pause pause) {
+    private void openTarget(boolean isForced, Relay relay) {
+        Look look = relay.maybeBegin(Look.connect(move)).proved().told();
+        Action action = look.state().ofSwitch;
+        if (action == Action.SWITCH) {
+            new Attempt(move, pauseMax, patience, retries).run(look, pause -> decide(pause, relay));
+        } else if (action == Action.FINISH_IF_FORCED && isForced) {
+            access.finish(look);
+            requireSwitched(relay.maybeBegin(Look.again(move)).as(State.DIVERGED, look.evidence()));
+            move.progress().say("the target is open for writes. Point the clients at it.");
+            move.progress().say(
+                    "Keep the source's data: it may have writes that the target does not have.");
+        } else {
+            report(finish(look, action));
+        }
+    }
+
+    private void decide(Attempt.Pause pause, Relay relay) {
         Look end = retries.whileClosed(patience, hasFailed -> {
             if (!hasFailed) {
                 access.decide(pause.attempt());
             }
-            Look look = (hasFailed ? Look.connect(move) : Look.again(move)).proved();
+            Look look = relay.maybeBegin(hasFailed ? Look.connect(move) : Look.again(move)).proved();
             if (look.state().ofAbort == Action.OPEN_SOURCE) {
                 access.openSource(look);
                 throw Attempt.notSwitched(Look.again(move).told().source(),
@@ -126,10 +134,10 @@ public final class Switch {
             move.progress().say(look.evidence());
         }
         move.progress().say("the target is open for writes. Next steps:");
-        move.progress().say("1. Point the clients at the target before their leases expire.");
+        move.progress().say("1. Point the clients at the target.");
         move.progress().say(
-                "2. Stop the source, which still serves stale reads. Or, to allow a rollback, run \"migrate"
-                        + " follow\" with --endpoints and --dest-endpoints swapped.");
+                "2. Stop the source" + (look.source().isJangada() ? "" : ", which still serves stale reads")
+                        + ". Or, to allow a rollback, run \"migrate follow\" with --endpoints and --dest-endpoints swapped.");
     }
 
     /** Reopens the source after a switch that was interrupted. */
@@ -188,14 +196,14 @@ public final class Switch {
                 throw CommandFailure.error(look.evidence()
                         + ". This is a TLS error, so the source may still be running: correct the TLS flags, or stop the source");
             } else if (isLost.isExpired()) {
-                openTarget(look);
+                openLoneTarget(look);
             } else {
                 throw Calls.notYet(look.evidence());
             }
         });
     }
 
-    private void openTarget(Look look) {
+    private void openLoneTarget(Look look) {
         Side target = move.target();
         boolean wasOpen = look.target().isOpen() && !EtcdGuard.isMarked(target);
         if (!wasOpen) {

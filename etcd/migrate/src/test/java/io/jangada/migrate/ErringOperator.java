@@ -171,7 +171,9 @@ final class ErringOperator implements AutoCloseable {
         AtomicInteger callsLeft = new AtomicInteger(random.nextInt(100));
         run(new MoveCommand(words, source, other(source), folder).waiting(Duration.ofMillis(400))
                 .beforeCall(command -> {
-                    callsSinceFault++;
+                    if (!command.says("the target is open for writes")) {
+                        callsSinceFault++;
+                    }
                     if (random.nextInt(25) == 0) {
                         write();
                     }

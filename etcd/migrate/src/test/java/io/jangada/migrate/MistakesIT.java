@@ -4,14 +4,10 @@ package io.jangada.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.StatusException;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest.AlarmAction;
 import io.jangada.api.etcd.AuthUserChangePasswordRequest;
-import io.jangada.api.etcd.LeaseGrpc;
-import io.jangada.api.etcd.LeaseKeepAliveRequest;
 import io.jangada.api.etcd.RangeResponse;
-import io.jangada.harness.Polling;
 import io.jangada.server.internal.apply.Fences;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.reader.LeaseReader;
@@ -182,20 +178,6 @@ class MistakesIT extends TwoClusters {
         assertThat(run("switch", etcd).fails()).contains("Delete nothing");
         assertThat(run("switch --force", etcd).succeeds()).contains("Keep the source's data");
         assertRefuses(etcd, "corrupt cluster");
-    }
-
-    @Test
-    void switchTellsWhetherTheSourceHasClients() throws StatusException, InterruptedException {
-        grant(etcd, 7, 3_600);
-        var renewals = LeaseGrpc.newBlockingV2Stub(etcd.asRoot()).leaseKeepAlive();
-        renewals.write(LeaseKeepAliveRequest.newBuilder().setID(7).build());
-        assertThat(renewals.read().getTTL()).isPositive();
-        assertThat(move(etcd)).contains("Streams that renew leases: 1.",
-                "would believe that it still holds its lock");
-
-        renewals.halfClose();
-        Polling.until(() -> "no clients", Polling.PATIENCE,
-                () -> run("switch", etcd).says("the source has no clients"));
     }
 
     /** Only an etcd with etcdutl skips revisions here. */

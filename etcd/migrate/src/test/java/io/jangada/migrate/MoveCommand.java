@@ -37,6 +37,7 @@ final class MoveCommand implements AutoCloseable {
     private volatile @Nullable Thread background;
     private volatile Consumer<MoveCommand> beforeCall = _ -> {};
     private volatile Duration patience = Polling.PATIENCE;
+    private volatile Duration renewalInterval = Duration.ofMillis(1);
     private volatile @Nullable RuntimeException crash;
     private volatile @Nullable Follow follow;
     private volatile boolean isKilled;
@@ -73,6 +74,12 @@ final class MoveCommand implements AutoCloseable {
         return this;
     }
 
+    /** Sets {@code --renewal-interval}. */
+    MoveCommand expectingRenewals(Duration interval) {
+        renewalInterval = interval;
+        return this;
+    }
+
     MoveCommand run() {
         Thread own = Thread.currentThread();
         LongSupplier clock = () -> { // A side reads its clock before each call.
@@ -102,7 +109,7 @@ final class MoveCommand implements AutoCloseable {
         Switch change = new Switch(move, Collections.max(List.of(patience, PAUSE_MAX)), patience);
         switch (words) {
             case "check" -> lines.add("may begin: " + new Check(move).run(Duration.ofMillis(10)));
-            case "switch", "switch --force" -> change.run(words.endsWith("force"));
+            case "switch", "switch --force" -> change.run(words.endsWith("force"), renewalInterval);
             case "switch --abort" -> change.abort();
             case "switch --without-source" -> change.openWithoutSource();
             case "switch --without-source, no --endpoints" -> change.openWithoutRecordedSource();
@@ -127,7 +134,7 @@ final class MoveCommand implements AutoCloseable {
             }
         });
         Polling.until(this::toString, Polling.PATIENCE,
-                () -> !isRunning() || says("following from") || says("trying again"));
+                () -> !isRunning() || says("following from") || says("repoint now") || says("trying again"));
         return this;
     }
 

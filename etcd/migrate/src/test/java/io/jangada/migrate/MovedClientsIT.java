@@ -65,18 +65,18 @@ class MovedClientsIT extends TwoClusters {
             follow(etcd).close();
             Switch change = new Switch(move, Polling.PATIENCE, Polling.PATIENCE);
 
-            assertThatThrownBy(() -> change.run(false)).hasMessageContainingAll("orders",
+            assertThatThrownBy(() -> change.run(false, Duration.ZERO)).hasMessageContainingAll("orders",
                     "--client-cert-auth");
 
             assertThat(etcd.side().alarms()).isEmpty();
             restart(jangada, "--client-cert-auth");
-            change.run(false);
+            change.run(false, Duration.ZERO);
 
             restart(etcd, "--client-cert-auth=false");
             follow(jangada).close();
             Switch back = new Switch(Move.of(to, from, files, lines::add), Polling.PATIENCE,
                     Polling.PATIENCE);
-            assertThatThrownBy(() -> back.run(false)).hasMessageContainingAll("orders",
+            assertThatThrownBy(() -> back.run(false, Duration.ZERO)).hasMessageContainingAll("orders",
                     "--client-cert-auth");
         }
     }

@@ -79,14 +79,19 @@ abstract class TwoClusters {
     }
 
     static void whileStopped(MoveCommand follower, Executable steps) {
-        Semaphore turn = new Semaphore(0);
         await(follower, () -> follower.says("the hashes are equal"));
-        follower.beforeCall(_ -> {
+        whileHeld(follower, steps);
+    }
+
+    /** Takes the steps while the command waits before its next call. */
+    static void whileHeld(MoveCommand command, Executable steps) {
+        Semaphore turn = new Semaphore(0);
+        command.beforeCall(_ -> {
             turn.acquireUninterruptibly();
             turn.release();
         });
         try {
-            await(follower, turn::hasQueuedThreads);
+            await(command, turn::hasQueuedThreads);
             assertDoesNotThrow(steps);
         } finally {
             turn.release();

@@ -20,9 +20,16 @@ public record MemberMetrics(String text) {
 
     /** How many calls of the gRPC {@code method} are open. */
     public long openCalls(String method) {
-        String labels = "\\{.*grpc_method=\"" + method + "\".*}";
-        return Math.round(sum("grpc_server_started_total", labels).orElse(0.0)
-                - sum("grpc_server_handled_total", labels).orElse(0.0));
+        return startedCalls(method) - calls("grpc_server_handled_total", method);
+    }
+
+    /** How many calls of the gRPC {@code method} have begun since the member started. */
+    public long startedCalls(String method) {
+        return calls("grpc_server_started_total", method);
+    }
+
+    private long calls(String metric, String method) {
+        return Math.round(sum(metric, "\\{.*grpc_method=\"" + method + "\".*}").orElse(0.0));
     }
 
     public boolean areOfJangada() {

@@ -131,7 +131,7 @@ class MoveKillsIT {
 
         phase = 2 * number + 1;
         LoggedProcess change = sites
-                .migrate("switch", source, target, "--max-pause=1m", "--wait=3m")
+                .migrate("switch", source, target, "--max-pause=1m", "--wait=3m", "--renewal-interval=1s")
                 .says("stopping the writes");
         kill(Map.of("follow", follow, "switch", change), 400, random);
         for (int i = 0; i < 3 && change.awaitExit() != 0; i++) {
@@ -196,7 +196,7 @@ class MoveKillsIT {
                 assertThat(acceptedBy.put(put.revision(), site))
                         .as("another put at revision %s", put.revision()).isNull();
             }
-            // After a switch, the source answers reads with old data.
+            // After a switch, an etcd source answers reads with old data.
             if (!(request instanceof Request.Range) || (phase == begun && begun % 2 == 0)) {
                 record.add(new Operation(record.size(), id, calledNanos, clock.nanos(), request,
                         response));
