@@ -11,6 +11,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,15 +44,23 @@ class BackToEtcdCommandTest {
             assertThat(refused.output()).contains("is in use by another process");
         }
 
-        Program.Result done = Program.here(back);
+        String saved = folder.resolve("saved").toString();
+        Program.Result refused = Program.here(back);
+        assertThat(refused.exitCode()).isOne();
+        assertSavesTheLaterWrite(refused.output().split("\"jangada |\",", -1)[1], saved);
+
+        Program.Result done = Program.here(Stream
+                .concat(Stream.of(back), Stream.of("--discard-writes")).toArray(String[]::new));
 
         assertThat(done.exitCode()).isZero();
-        assertThat(done.output()).contains("etcd will not have the writes made since the import");
+        assertThat(done.output()).contains("etcd will not have the writes");
         assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
         assertThat(wal.resolve(LOG)).hasBinaryContent(log);
         assertThat(Program.here(back).output()).contains("already has the data of etcd");
-        String saved = folder.resolve("saved").toString();
-        String advice = done.output().split("To save it: jangada ", 2)[1].strip();
+        assertSavesTheLaterWrite(done.output().split("To save it: jangada ", 2)[1].strip(), saved);
+    }
+
+    private static void assertSavesTheLaterWrite(String advice, String saved) {
         assertThat(Program.here(advice.replace("FILE", saved).split(" ")).exitCode()).isZero();
         assertThat(Program.here("snapshot", "verify", saved).output()).contains("revision 13,");
     }

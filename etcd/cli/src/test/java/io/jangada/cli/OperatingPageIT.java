@@ -396,7 +396,8 @@ class OperatingPageIT {
         write(machine, "after the import");
         machine.stop();
 
-        machine.run(command(FROM_ETCD, "jangada back-to-etcd"));
+        machine.run(command(FROM_ETCD, "jangada back-to-etcd") + " "
+                + page.quoted(FROM_ETCD, "--discard-writes"));
         ofEtcd.forEach((file, bytes) -> assertThat(file).hasBinaryContent(bytes));
 
         start(start, 1);

@@ -5,6 +5,7 @@ import io.jangada.server.StartException;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.restore.EtcdRollback;
+import io.jangada.server.internal.restore.EtcdRollback.Writes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -13,13 +14,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Undoes the import of etcd's data directory. */
-@Command(name = "back-to-etcd", description = "Undo the import of an etcd data directory, so that etcd can use it again. Stop the member first. etcd will not have the writes made since the import. Deletes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "back-to-etcd", description = "Undo the import of an etcd data directory, so that etcd can use it again. Stop the member first. Refuses if the member has accepted writes since the import, because etcd would not have them. Deletes nothing.", mixinStandardHelpOptions = true)
 public final class BackToEtcdCommand implements Callable<Integer> {
     @Option(names = "--data-dir", paramLabel = "DIRECTORY", required = true, description = "A stopped member's data directory.")
     private String dataDir = "";
 
     @Option(names = "--wal-dir", paramLabel = "DIRECTORY", defaultValue = "", description = "The member's --wal-dir, if any.")
     private String walDir = "";
+
+    @Option(names = "--discard-writes", description = "Roll back even if etcd will lack changes to keys, leases or users. To keep them, restore etcd from a snapshot instead.")
+    private boolean discardsWrites;
 
     @Override
     public Integer call() throws ConfigException, StartException {
@@ -28,16 +32,16 @@ public final class BackToEtcdCommand implements Callable<Integer> {
             builder.walDir(Path.of(walDir));
         }
         ServerConfig config = builder.build();
-        Optional<Path> kept = EtcdRollback.run(config);
+        Optional<Path> kept = EtcdRollback.run(config, discardsWrites ? Writes.DISCARD : Writes.REFUSE);
         if (kept.isEmpty()) {
             System.out.println(
                     dataDir + " already has the data of etcd");
             return 0;
         }
         System.out.println(dataDir + " has the data of etcd again, as it was before the import");
-        System.out.println(
-                "etcd will not have the writes made since the import, including changes to leases,"
-                        + " users and members. Run this command on every member before you start etcd.");
+        System.out.println("etcd will not have the "
+                + (discardsWrites ? "writes and membership changes" : "membership changes")
+                + " made since the import. Run this command on every member before you start etcd.");
         System.out.println("Jangada's data is kept. To save it: jangada snapshot save --data-dir "
                 + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
         return 0;

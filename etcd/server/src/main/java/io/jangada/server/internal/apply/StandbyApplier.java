@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Applies one {@link StandbyChange} (ADR 27). A step that does not fit the state is refused, so a late or repeated request does no harm.
  * The answer has the state after the step. Apply loop.
  */
-final class StandbyApplier {
+public final class StandbyApplier {
     /** A replay ends after the revision with which its events reach this size. They include the values that were overwritten. */
     static final long EVENT_BYTES_MAX = 4 << 20;
 
@@ -58,7 +58,7 @@ final class StandbyApplier {
     }
 
     /** Whether a standby refuses {@code request}, because it would change data that must stay equal to the source's. */
-    static boolean isWrite(InternalRaftRequest request) {
+    public static boolean isWrite(InternalRaftRequest request) {
         return !(request.hasAuthenticate() || request.hasAlarm() || request.hasLeaseCheckpoint()
                 || request.hasCorruptCheck()
                 || request.hasCorruptReport() || request.hasClusterMemberAttrSet()

@@ -20,8 +20,6 @@ import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
@@ -124,7 +122,7 @@ public final class EtcdImport {
 
     private EtcdMember openEtcd() throws StartException, IOException {
         RocksBackend.checkPath(dataDir);
-        refuseMountPoint();
+        places.requireOneVolume("import");
         refuseEarlierLog();
         return EtcdMember.open(config, ImportPlaces.database(member));
     }
@@ -165,17 +163,6 @@ public final class EtcdImport {
         return places.isLogApart() && !ImportPlaces.etcdLog(places.keptLog()).isEmpty()
                 ? Optional.of(places.next(ImportPlaces.KEPT_ETCD))
                 : Optional.empty();
-    }
-
-    /* No directory can be renamed to a mount point (rename(2): EBUSY), so the last step would fail at each start. */
-    private void refuseMountPoint() throws StartException, IOException {
-        if (member.getFileSystem().supportedFileAttributeViews().contains("unix")
-                && !Files.getAttribute(member, "unix:dev", LinkOption.NOFOLLOW_LINKS)
-                        .equals(Files.getAttribute(dataDir, "unix:dev"))
-                && !DirectoryMove.attributes(member).isSymbolicLink()) {
-            throw new StartException(member + " is a mount point, which the import cannot replace:"
-                    + " mount the volume as the data directory, with etcd's files in a subdirectory named member");
-        }
     }
 
     /* The new log would mix with the segments of an earlier one, and etcd's files with those that an earlier import has kept. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.restore;
 
+import io.jangada.raft.model.EntryId;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.datadir.DataDirectory;
@@ -32,10 +33,17 @@ import java.util.Optional;
 public final class EtcdRollback {
     private static final String KEPT = "member.jangada";
 
+    /** What to do if the member has writes that etcd's data lacks. */
+    public enum Writes {
+        REFUSE, DISCARD
+    }
+
     private final ImportPlaces places;
+    private final Writes writes;
     private final Disk disk = new FileDisk();
 
-    private EtcdRollback(ImportPlaces places) {
+    private EtcdRollback(ImportPlaces places, Writes writes) {
+        this.writes = writes;
         this.places = places;
     }
 
@@ -45,12 +53,12 @@ public final class EtcdRollback {
      * @param config of the member; only its directories are used
      * @return the data directory that now has Jangada's member; empty if the data directory was etcd's already. If the log has its own
      *     directory, Jangada's log is in a subdirectory of the same name there
-     * @throws StartException if the member runs, or etcd's data is missing or damaged; nothing has changed then. Also if the disk fails;
-     *     then call this method again
+     * @throws StartException if the member runs or has refused {@code writes}, or etcd's data is missing or damaged; nothing has changed
+     *     then. Also if the disk fails; then call this method again
      */
-    public static Optional<Path> run(ServerConfig config) throws StartException {
+    public static Optional<Path> run(ServerConfig config, Writes writes) throws StartException {
         try {
-            return new EtcdRollback(ImportPlaces.of(config)).run();
+            return new EtcdRollback(ImportPlaces.of(config), writes).run();
         } catch (IOException failed) {
             throw StartErrors.because(failed, config);
         }
@@ -76,7 +84,7 @@ public final class EtcdRollback {
             try (DataDirectory locked = DataDirectory.open(places.dataDir(), () -> {
                 throw noMember();
             })) {
-                begin(locked.identity().memberId());
+                begin(locked.identity());
             }
             return Optional.of(finish());
         }
@@ -93,7 +101,7 @@ public final class EtcdRollback {
                 + " once to finish the import");
     }
 
-    private void begin(long memberId) throws StartException, IOException {
+    private void begin(DataDirectory.Identity identity) throws StartException, IOException {
         Path etcd = places.latest(ImportPlaces.KEPT_ETCD);
         if (!disk.exists(etcd)) {
             throw new StartException(
@@ -103,7 +111,8 @@ public final class EtcdRollback {
                             + " docs/server/moving.md#by-a-snapshot");
         }
         places.requireEtcdLog(etcd);
-        requireOwn(etcd, memberId);
+        long etcdTerm = lastTermOfOwnLog(etcd, identity.memberId());
+        places.requireOneVolume("rollback");
         Path kept = places.latest(KEPT);
         if (!DirectoryMove.contents(kept).isEmpty()) {
             kept = places.next(KEPT);
@@ -113,20 +122,39 @@ public final class EtcdRollback {
                     keptLog(kept) + " has the log of an earlier rollback: move it out of"
                             + " --wal-dir, and run the command again");
         }
+        if (writes == Writes.REFUSE) {
+            refuseLaterWrites(identity, etcdTerm);
+        }
         disk.createDirectories(kept);
         DirectoryMove.rename(etcd, places.returning());
     }
 
+    private void refuseLaterWrites(DataDirectory.Identity identity, long etcdTerm)
+            throws StartException {
+        Optional<String> sign = LaterWrites.find(places.walDir(), identity, etcdTerm);
+        if (sign.isPresent()) {
+            boolean isDefault = places.walDir().equals(places.member().resolve("wal"));
+            throw new StartException(sign.get() + ". etcd would not have them. To keep them, run"
+                    + " \"jangada snapshot save --data-dir " + places.dataDir()
+                    + (isDefault ? "" : " --wal-dir " + places.walDir())
+                    + " FILE\", with --for-older-etcd for etcd 3.4 to 3.6, and restore that snapshot on"
+                    + " every etcd member: see docs/server/moving.md#by-a-snapshot. To roll back without"
+                    + " them, add --discard-writes");
+        }
+    }
+
     /** Throws unless etcd's log is readable, continues its database, and belongs to this member. */
-    private void requireOwn(Path etcd, long memberId) throws StartException, IOException {
+    private long lastTermOfOwnLog(Path etcd, long memberId) throws StartException, IOException {
         try (SnapshotFile database = SnapshotFile.open(ImportPlaces.database(etcd))) {
-            long owner = EtcdLog.read(places.keptLogOf(etcd), database.cluster().applied().index())
-                    .memberId();
+            EntryId applied = database.cluster().applied();
+            EtcdLog log = EtcdLog.read(places.keptLogOf(etcd), applied.index());
+            long owner = log.memberId();
             if (owner != memberId) {
                 throw new StartException("the write-ahead log in " + places.keptLogOf(etcd)
                         + " belongs to member " + Long.toHexString(owner) + ", not to "
                         + Long.toHexString(memberId) + ": check --data-dir and --wal-dir");
             }
+            return log.entries().isEmpty() ? applied.term() : log.entries().getLast().term();
         }
     }
 

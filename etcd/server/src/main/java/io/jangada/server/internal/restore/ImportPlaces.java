@@ -7,8 +7,12 @@ import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.etcdfiles.EtcdLog;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,6 +64,53 @@ record ImportPlaces(Path dataDir, Path walDir) {
     /** Where the import keeps the log of etcd's member {@code kept}. */
     Path keptLogOf(Path kept) {
         return isLogApart() ? keptLog() : logIn(kept);
+    }
+
+    /**
+     * Throws if a part of the member is on a volume of its own. A rename of the member would take the link or the mount along. The new files
+     * would then be on the data directory's volume, and the next boot would mount the old files over them.
+     *
+     * @param step "import" or "rollback"
+     */
+    void requireOneVolume(String step) throws StartException, IOException {
+        for (Path part : parts()) {
+            boolean isLink = DirectoryMove.attributes(part).isSymbolicLink();
+            // Nobody reads the log through an old link, and nothing deletes through a link.
+            boolean isUnusedLink = isLink && part.endsWith("wal") && !walDir.startsWith(part);
+            if (isLink ? !isUnusedLink : Mounts.isMountPoint(part)) {
+                throw new StartException(part + (isLink
+                        ? " is a symbolic link to " + Files.readSymbolicLink(part)
+                        : " is a mount point") + ", which the " + step + " cannot replace: "
+                        + remedy(part, isLink));
+            }
+        }
+        if (isLogApart() && Files.exists(walDir) && Files.exists(member())
+                && walDir.toRealPath().startsWith(member().toRealPath())) {
+            throw new StartException("--wal-dir " + walDir + " leads through a symbolic link into "
+                    + member() + ", which the " + step + " renames: set --wal-dir to "
+                    + member().resolve(member().toRealPath().relativize(walDir.toRealPath())));
+        }
+    }
+
+    /* The member's existing directories and etcd's database, each after its parent. */
+    private List<Path> parts() {
+        Set<Path> parts = new TreeSet<>(List.of(member(), member().resolve("wal"),
+                member().resolve("snap"), database(member()), member().resolve("db")));
+        for (Path step = walDir; step != null && step.startsWith(member()); step = step.getParent()) {
+            parts.add(step);
+        }
+        return parts.stream().filter(part -> Files.exists(part, LinkOption.NOFOLLOW_LINKS)).toList();
+    }
+
+    private String remedy(Path part, boolean isLink) {
+        if (part.equals(member())) {
+            return "make that volume the data directory, with these files in a subdirectory named member";
+        }
+        if (!walDir.startsWith(part) && !part.endsWith("wal")) {
+            return "move the files into the data directory, or put the whole data directory on that volume";
+        }
+        return (isLink ? "set" : "mount the volume outside " + member() + ", and set")
+                + " --wal-dir to the directory that has the log";
     }
 
     /** Throws unless the log of etcd's member {@code kept} is where this {@code --wal-dir} puts it, before or after its move. */

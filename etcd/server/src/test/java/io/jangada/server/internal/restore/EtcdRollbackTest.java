@@ -5,13 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.CompactionRequest;
 import io.jangada.api.etcd.KVGrpc;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.OneMember;
 import io.jangada.server.StartException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.files.FileFaults;
+import io.jangada.server.internal.restore.EtcdRollback.Writes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class EtcdRollbackTest {
@@ -51,7 +59,7 @@ class EtcdRollbackTest {
 
         @Override
         public void run(Path folder) throws Exception {
-            EtcdRollback.run(etcd.config(folder));
+            EtcdRollback.run(etcd.config(folder), Writes.DISCARD);
         }
 
         /* A start must not serve a member whose files are partly gone. */
@@ -103,14 +111,73 @@ class EtcdRollbackTest {
         ServerConfig config = etcd.config(folder);
         Rollback first = new Rollback(etcd);
         first.prepare(folder);
-        assertThat(EtcdRollback.run(config)).contains(folder.resolve("data/member.jangada"));
-        assertThat(EtcdRollback.run(config)).isEmpty();
+        assertThat(EtcdRollback.run(config, Writes.DISCARD)).contains(folder.resolve("data/member.jangada"));
+        assertThat(EtcdRollback.run(config, Writes.DISCARD)).isEmpty();
 
         first.importAndPut(folder);
-        assertThat(EtcdRollback.run(config)).contains(folder.resolve("data/member.jangada-2"));
+        assertThat(EtcdRollback.run(config, Writes.DISCARD)).contains(folder.resolve("data/member.jangada-2"));
 
         first.check(folder);
         new Rollback(etcd, "member.jangada-2").check(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "lease", "role"})
+    void writeSinceTheImportIsRefused(String kind) throws Exception {
+        EtcdFiles.APART.extract(folder);
+        ServerConfig config = EtcdFiles.APART.config(folder);
+        try (OneMember member = OneMember.start(config)) {
+            Channel channel = member.channel();
+            var _ = switch (kind) {
+                case "key" -> KVGrpc.newBlockingStub(channel)
+                        .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+                case "lease" -> LeaseGrpc.newBlockingStub(channel)
+                        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build());
+                default -> AuthGrpc.newBlockingStub(channel)
+                        .roleAdd(AuthRoleAddRequest.newBuilder().setName("new").build());
+            };
+        }
+
+        assertRefused(config, "has accepted writes to keys, leases or users");
+    }
+
+    /** The import has left some of etcd's own writes in the log. */
+    @Test
+    void memberThatHasOnlyServedReadsAndCompactedNeedsNoFlag() throws Exception {
+        EtcdFiles.TOGETHER.extract(folder);
+        ServerConfig config = EtcdFiles.TOGETHER.config(folder);
+        OneMember.start(config).close();
+        try (OneMember member = OneMember.start(config)) {
+            EtcdFiles.assertServes(member, 12);
+            var _ = KVGrpc.newBlockingStub(member.channel())
+                    .compact(CompactionRequest.newBuilder().setRevision(12).build());
+        }
+
+        assertThat(EtcdRollback.run(config, Writes.REFUSE)).isPresent();
+
+        EtcdFiles.TOGETHER.assertInPlace(folder);
+    }
+
+    @Test
+    void memberWithoutItsLogIsRefused() throws Exception {
+        Rollback job = new Rollback(EtcdFiles.TOGETHER);
+        job.prepare(folder);
+        for (Path file : DirectoryMove.contents(folder.resolve("data/member/wal"))) {
+            Files.delete(file);
+        }
+
+        assertRefused(job.etcd().config(folder), "may have accepted writes");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+    void linkInTheMemberIsRefused() throws Exception {
+        EtcdFiles.TOGETHER.extract(folder);
+        EtcdImport.run(EtcdFiles.TOGETHER.config(folder));
+        Path database = folder.resolve("data/member/db");
+        Files.createSymbolicLink(database, Files.move(database, folder.resolve("elsewhere")));
+
+        assertRefused(EtcdFiles.TOGETHER.config(folder), "which the rollback cannot replace");
     }
 
     @Test
@@ -118,7 +185,7 @@ class EtcdRollbackTest {
         EtcdFiles etcd = EtcdFiles.TOGETHER;
         etcd.extract(folder);
         try (OneMember member = OneMember.start(etcd.config(folder))) {
-            assertThatThrownBy(() -> EtcdRollback.run(etcd.config(folder)))
+            assertThatThrownBy(() -> EtcdRollback.run(etcd.config(folder), Writes.DISCARD))
                     .hasMessageContaining("is in use by another process");
             EtcdFiles.assertServes(member, 12);
         }
@@ -153,7 +220,7 @@ class EtcdRollbackTest {
 
     private void assertRefused(ServerConfig config, String why) throws Exception {
         Map<Path, Integer> before = EtcdFiles.listing(folder);
-        assertThatThrownBy(() -> EtcdRollback.run(config)).isInstanceOf(StartException.class)
+        assertThatThrownBy(() -> EtcdRollback.run(config, Writes.REFUSE)).isInstanceOf(StartException.class)
                 .hasMessageContaining(why);
         assertThat(EtcdFiles.listing(folder)).isEqualTo(before);
     }
@@ -195,8 +262,8 @@ class EtcdRollbackTest {
             machines.serve(0, 1, 2);
             machines.put(2, "a", "abandoned");
             machines.stop(0, 1, 2);
-            assertThat(EtcdRollback.run(machines.config(0))).isPresent();
-            assertThat(EtcdRollback.run(machines.config(1))).isPresent();
+            assertThat(EtcdRollback.run(machines.config(0), Writes.DISCARD)).isPresent();
+            assertThat(EtcdRollback.run(machines.config(1), Writes.DISCARD)).isPresent();
             machines.serve(0, 1);
 
             machines.start(2);

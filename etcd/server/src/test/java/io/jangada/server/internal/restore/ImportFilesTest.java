@@ -135,30 +135,58 @@ class ImportFilesTest {
     }
 
     /** Runs only where this process may mount a file system. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "member/wal", "member/snap", "member/snap/db"})
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mount")
-    void memberThatIsAMountPointIsRefused() throws Exception {
-        String member = Files.createDirectories(folder.resolve("data/member")).toString();
-        assumeTrue(Programs.run("mount", "-t", "tmpfs", "jangada-test", member),
+    void mountPointInTheMemberIsRefused(String name) throws Exception {
+        folder = Files.createDirectory(folder.resolve("with a space"));
+        EtcdFiles.TOGETHER.extract(folder);
+        String part = folder.resolve("data").resolve(name).toString();
+        assumeTrue(Programs.run("mount", "--bind", part, part),
                 "needs the right to mount a file system");
         try {
-            EtcdFiles.TOGETHER.extract(folder);
-            assertRefused(EtcdFiles.TOGETHER, "is a mount point");
+            assertRefused(EtcdFiles.TOGETHER, name + " is a mount point");
         } finally {
-            assertThat(Programs.run("umount", "-l", member)).isTrue();
+            assertThat(Programs.run("umount", "-l", part)).isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TOGETHER, member", "TOGETHER, member/wal", "TOGETHER, member/snap",
+        "TOGETHER, member/snap/db", "RENAMED, member/logs"})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+    void linkInTheMemberIsRefused(EtcdFiles etcd, String name) throws Exception {
+        etcd.extract(folder);
+        Path part = folder.resolve("data").resolve(name);
+        Files.createSymbolicLink(part, Files.move(part, folder.resolve("elsewhere")));
+
+        assertRefused(etcd, name + " is a symbolic link to " + folder.resolve("elsewhere"));
     }
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
-    void memberThatIsALinkIsImported() throws Exception {
-        Import job = new Import(EtcdFiles.TOGETHER, false);
+    void linkedLogStaysOnItsDiskWithTheAdvisedFlagAndReturnsToEtcd() throws Exception {
+        Import job = new Import(EtcdFiles.APART, false);
         job.prepare(folder);
-        Path member = folder.resolve("data/member");
-        Files.createSymbolicLink(member, Files.move(member, folder.resolve("elsewhere")));
-
-        job.run(folder);
+        Path link = Files.createSymbolicLink(folder.resolve("data/member/wal"),
+                folder.resolve("log/wal"));
+        assertRefused(EtcdFiles.TOGETHER, "set --wal-dir");
 
         job.check(folder);
+        assertThat(link).doesNotExist();
+        assertThat(EtcdRollback.run(job.etcd().config(folder), EtcdRollback.Writes.DISCARD))
+                .isPresent();
+
+        assertThat(link).isSymbolicLink();
+        job.etcd().assertInPlace(folder);
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+    void walDirThatLeadsIntoTheMemberIsRefused() throws Exception {
+        EtcdFiles.TOGETHER.extract(folder);
+        Files.createSymbolicLink(folder.resolve("log"), folder.resolve("data/member"));
+
+        assertRefused(EtcdFiles.APART, "set --wal-dir to " + folder.resolve("data/member/wal"));
     }
 }

@@ -123,6 +123,21 @@ class RestoreFilesTest {
         job.check(folder);
     }
 
+    /** The link stands for a mount too: the restore would replace the directory that has it. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
+    void memberWithOnlyALinkToAnEmptyDiskIsRefused() throws Exception {
+        Restore job = new Restore(EtcdFiles.TOGETHER);
+        job.prepare(folder);
+        Path link = Files.createSymbolicLink(
+                Files.createDirectories(folder.resolve("data/member")).resolve("wal"),
+                Files.createDirectory(folder.resolve("fast")));
+
+        assertThatThrownBy(() -> job.run(folder)).hasMessageContaining("is not empty");
+
+        assertThat(link).isSymbolicLink();
+    }
+
     @Test
     void logThatAMemberHasUsedIsNoRemainsOfARestore() throws Exception {
         Restore job = new Restore(EtcdFiles.APART);
