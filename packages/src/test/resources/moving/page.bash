@@ -36,8 +36,14 @@ check_and_follow() {
   await grep 'the hashes are equal' follow.log
 }
 
+# shellcheck disable=SC2317,SC2329 # The page calls it.
+repoint_clients() {
+  touch repointed
+}
+
 switch() {
   step "switch $forth"
+  rm repointed
   wait "$follower"
 }
 
