@@ -210,8 +210,10 @@ final class Relay implements AutoCloseable {
                     + " command keeps these leases alive on the target, and exits when no client is left.");
         }
         move.progress().sometimes(() -> "leases with time left on the source: "
-                + leases.ids().size() + ". Renewed within " + GoText.duration(renewalInterval.toNanos())
-                + ": " + leases.countRenewedWithin(renewalInterval) + ". Streams that renew leases: "
+                + leases.ids().size() + ". Renewed within "
+                + GoText.duration(renewalInterval.toNanos())
+                + ": " + leases.countRenewedWithin(renewalInterval)
+                + ". Streams that renew leases: "
                 + (clients.showsAllStreams()
                         ? clients.renewalStreamCount()
                         : "unknown, without /metrics from each member"));

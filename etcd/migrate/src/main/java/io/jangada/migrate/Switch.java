@@ -76,7 +76,8 @@ public final class Switch {
             if (!hasFailed) {
                 access.decide(pause.attempt());
             }
-            Look look = relay.maybeBegin(hasFailed ? Look.connect(move) : Look.again(move)).proved();
+            Look look = relay.maybeBegin(hasFailed ? Look.connect(move) : Look.again(move))
+                    .proved();
             if (look.state().ofAbort == Action.OPEN_SOURCE) {
                 access.openSource(look);
                 throw Attempt.notSwitched(Look.again(move).told().source(),
@@ -136,7 +137,8 @@ public final class Switch {
         move.progress().say("the target is open for writes. Next steps:");
         move.progress().say("1. Point the clients at the target.");
         move.progress().say(
-                "2. Stop the source" + (look.source().isJangada() ? "" : ", which still serves stale reads")
+                "2. Stop the source"
+                        + (look.source().isJangada() ? "" : ", which still serves stale reads")
                         + ". Or, to allow a rollback, run \"migrate follow\" with --endpoints and --dest-endpoints swapped.");
     }
 

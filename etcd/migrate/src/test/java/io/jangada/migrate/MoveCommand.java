@@ -134,7 +134,8 @@ final class MoveCommand implements AutoCloseable {
             }
         });
         Polling.until(this::toString, Polling.PATIENCE,
-                () -> !isRunning() || says("following from") || says("repoint now") || says("trying again"));
+                () -> !isRunning() || says("following from") || says("repoint now")
+                        || says("trying again"));
         return this;
     }
 

@@ -65,7 +65,8 @@ class MovedClientsIT extends TwoClusters {
             follow(etcd).close();
             Switch change = new Switch(move, Polling.PATIENCE, Polling.PATIENCE);
 
-            assertThatThrownBy(() -> change.run(false, Duration.ZERO)).hasMessageContainingAll("orders",
+            assertThatThrownBy(() -> change.run(false, Duration.ZERO)).hasMessageContainingAll(
+                    "orders",
                     "--client-cert-auth");
 
             assertThat(etcd.side().alarms()).isEmpty();
@@ -76,7 +77,8 @@ class MovedClientsIT extends TwoClusters {
             follow(jangada).close();
             Switch back = new Switch(Move.of(to, from, files, lines::add), Polling.PATIENCE,
                     Polling.PATIENCE);
-            assertThatThrownBy(() -> back.run(false, Duration.ZERO)).hasMessageContainingAll("orders",
+            assertThatThrownBy(() -> back.run(false, Duration.ZERO)).hasMessageContainingAll(
+                    "orders",
                     "--client-cert-auth");
         }
     }

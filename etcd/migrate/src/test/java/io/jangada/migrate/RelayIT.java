@@ -57,7 +57,8 @@ class RelayIT extends TwoClusters {
         grant(etcd, HELD, HOUR);
         follow(etcd);
 
-        assertThat(command("switch", etcd).expectingRenewals(Duration.ofHours(1)).start().succeeds())
+        assertThat(
+                command("switch", etcd).expectingRenewals(Duration.ofHours(1)).start().succeeds())
                 .doesNotContain("repoint now");
     }
 
@@ -152,7 +153,8 @@ class RelayIT extends TwoClusters {
         hold().halfClose();
     }
 
-    private static void renew(BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream) {
+    private static void renew(
+            BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream) {
         assertThat(assertDoesNotThrow(() -> {
             stream.write(LeaseKeepAliveRequest.newBuilder().setID(HELD).build());
             return stream.read().getTTL();

@@ -32,7 +32,8 @@ public final class BackToEtcdCommand implements Callable<Integer> {
             builder.walDir(Path.of(walDir));
         }
         ServerConfig config = builder.build();
-        Optional<Path> kept = EtcdRollback.run(config, discardsWrites ? Writes.DISCARD : Writes.REFUSE);
+        Optional<Path> kept = EtcdRollback.run(config,
+                discardsWrites ? Writes.DISCARD : Writes.REFUSE);
         if (kept.isEmpty()) {
             System.out.println(
                     dataDir + " already has the data of etcd");

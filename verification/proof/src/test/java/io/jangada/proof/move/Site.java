@@ -256,7 +256,8 @@ public final class Site {
 
     private List<Object> state() {
         return List.of(revision(), hashes(0), leases(),
-                kv().range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setCountOnly(true).setSerializable(true)
+                kv().range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setCountOnly(true)
+                        .setSerializable(true)
                         .build()).getCount());
     }
 

@@ -52,7 +52,8 @@ public final class KvReads {
                 : new ReadCall<>(call, read);
     }
 
-    private void permit(ScheduledCall<?> call, Message request, boolean isSerializable, Runnable read) {
+    private void permit(ScheduledCall<?> call, Message request, boolean isSerializable,
+            Runnable read) {
         if (isSerializable) {
             read.run();
         } else {

@@ -96,10 +96,12 @@ record ImportPlaces(Path dataDir, Path walDir) {
     private List<Path> parts() {
         Set<Path> parts = new TreeSet<>(List.of(member(), member().resolve("wal"),
                 member().resolve("snap"), database(member()), member().resolve("db")));
-        for (Path step = walDir; step != null && step.startsWith(member()); step = step.getParent()) {
+        for (Path step = walDir; step != null
+                && step.startsWith(member()); step = step.getParent()) {
             parts.add(step);
         }
-        return parts.stream().filter(part -> Files.exists(part, LinkOption.NOFOLLOW_LINKS)).toList();
+        return parts.stream().filter(part -> Files.exists(part, LinkOption.NOFOLLOW_LINKS))
+                .toList();
     }
 
     private String remedy(Path part, boolean isLink) {

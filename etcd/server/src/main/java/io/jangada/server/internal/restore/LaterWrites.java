@@ -42,10 +42,12 @@ final class LaterWrites {
 
     private static Optional<String> find(StoredGroup log, long etcdTerm) throws IOException {
         if (StoredCommands.anyAfterTerm(log, etcdTerm, LaterWrites::isWrite)) {
-            return Optional.of("the member has accepted writes to keys, leases or users since the import");
+            return Optional
+                    .of("the member has accepted writes to keys, leases or users since the import");
         }
         EntryId mark = log.mark().id();
-        boolean reachesImport = mark.index() >= RestoredMember.BEGINNING.index() && mark.term() <= etcdTerm;
+        boolean reachesImport = mark.index() >= RestoredMember.BEGINNING.index()
+                && mark.term() <= etcdTerm;
         return Optional.of("the member may have accepted writes since the import: its log no longer"
                 + " reaches back that far").filter(_ -> !reachesImport);
     }

@@ -34,7 +34,8 @@ final class Mounts {
             return List.of();
         }
         return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8).lines()
-                .map(line -> line.split(" ", -1)).filter(fields -> fields.length > MOUNT_POINT_FIELD)
+                .map(line -> line.split(" ", -1))
+                .filter(fields -> fields.length > MOUNT_POINT_FIELD)
                 .map(fields -> ESCAPE.matcher(fields[MOUNT_POINT_FIELD])
                         .replaceAll(octal -> "\\" + (char) Integer.parseInt(octal.group(1), 8)))
                 .toList();

@@ -111,11 +111,13 @@ class EtcdRollbackTest {
         ServerConfig config = etcd.config(folder);
         Rollback first = new Rollback(etcd);
         first.prepare(folder);
-        assertThat(EtcdRollback.run(config, Writes.DISCARD)).contains(folder.resolve("data/member.jangada"));
+        assertThat(EtcdRollback.run(config, Writes.DISCARD))
+                .contains(folder.resolve("data/member.jangada"));
         assertThat(EtcdRollback.run(config, Writes.DISCARD)).isEmpty();
 
         first.importAndPut(folder);
-        assertThat(EtcdRollback.run(config, Writes.DISCARD)).contains(folder.resolve("data/member.jangada-2"));
+        assertThat(EtcdRollback.run(config, Writes.DISCARD))
+                .contains(folder.resolve("data/member.jangada-2"));
 
         first.check(folder);
         new Rollback(etcd, "member.jangada-2").check(folder);
@@ -220,7 +222,8 @@ class EtcdRollbackTest {
 
     private void assertRefused(ServerConfig config, String why) throws Exception {
         Map<Path, Integer> before = EtcdFiles.listing(folder);
-        assertThatThrownBy(() -> EtcdRollback.run(config, Writes.REFUSE)).isInstanceOf(StartException.class)
+        assertThatThrownBy(() -> EtcdRollback.run(config, Writes.REFUSE))
+                .isInstanceOf(StartException.class)
                 .hasMessageContaining(why);
         assertThat(EtcdFiles.listing(folder)).isEqualTo(before);
     }
