@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.apply;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest;
 import io.jangada.api.etcd.AlarmResponse;
@@ -47,6 +47,7 @@ import io.jangada.raftnode.StateSnapshot;
 import io.jangada.server.internal.auth.AuthOutcome;
 import io.jangada.server.internal.auth.AuthStore;
 import io.jangada.server.internal.error.EtcdError;
+import io.jangada.server.internal.sizes.EncodedMessage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -297,11 +298,13 @@ public final class Applier implements StateMachine<ApplyResult> {
             parseBuffer = bytes;
         }
         data.copyTo(bytes, 0);
-        CodedInputStream in = CodedInputStream.newInstance(bytes, 0, data.size());
-        int _ = in.setRecursionLimit(rules.depthMax());
-        InternalRaftRequest request = InternalRaftRequest.parser().parseFrom(in);
-        in.checkLastTagWas(0);
-        return request;
+        EncodedMessage<InternalRaftRequest> request = EncodedMessage.scan(
+                InternalRaftRequest.getDefaultInstance(),
+                UnsafeByteOperations.unsafeWrap(bytes, 0, data.size()), rules.depthMax());
+        if (request.elementsBytes() > EncodedMessage.SMALL_BYTES_MAX) {
+            observer.entryHolds(request.elementsBytes());
+        }
+        return request.parse();
     }
 
     private ApplyResult changeStandby(ApplyBatch batch, EntryId entry, InternalRaftRequest request,

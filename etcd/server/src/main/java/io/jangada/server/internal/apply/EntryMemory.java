@@ -1,13 +1,19 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.apply;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.membership.Member;
+import io.jangada.mvcc.MvccStore;
+import io.jangada.mvcc.ReadView;
+import io.jangada.server.internal.sizes.EncodedMessage;
 import io.jangada.server.internal.sizes.Sizes;
 import java.util.List;
 
 /**
  * The memory that members have for one entry, as {@code Allowance} estimates it. Each member publishes its own through the log, and the
- * smallest member sets the limit for all. Pure, except for {@link #ofProcess}.
+ * smallest member sets the limit for all. Stateless.
  */
 public final class EntryMemory {
     /** The limit for a member with any heap. To change it, raise the version of the state. */
@@ -37,6 +43,26 @@ public final class EntryMemory {
     /** The memory of the smallest one of {@code members}, in a state of {@code version}. */
     public static long ofSmallest(List<Member> members, int version) {
         return members.stream().mapToLong(one -> of(one, version)).reduce(BYTES_MAX, Math::min);
+    }
+
+    /** Whether each member in {@code store} has the memory to parse {@code entry}, which this member has encoded. */
+    public static boolean canAllParse(byte[] entry, MvccStore store) {
+        if (entry.length <= EncodedMessage.SMALL_BYTES_MAX / EncodedMessage.ELEMENT_BYTES) {
+            return true;
+        }
+        long bytes;
+        try {
+            bytes = EncodedMessage.scan(InternalRaftRequest.getDefaultInstance(),
+                    UnsafeByteOperations.unsafeWrap(entry), Applier.DEPTH_MAX).elementsBytes();
+        } catch (InvalidProtocolBufferException _) {
+            return true; // It is nested too deeply. Each member refuses it before it creates any objects.
+        }
+        if (bytes <= EncodedMessage.SMALL_BYTES_MAX) {
+            return true;
+        }
+        try (ReadView view = store.view()) {
+            return bytes <= ofSmallest(Members.all(view), Applier.version(view));
+        }
     }
 
     /** The memory of {@code member}, in a state of {@code version}. */

@@ -7,6 +7,7 @@ import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
+import io.jangada.server.internal.sizes.EncodedMessage;
 
 /** The place of the {@link StandbyRecord} in the store. A cluster that has never taken part in a move has none. Stateless. */
 public final class StoredStandby {
@@ -32,7 +33,7 @@ public final class StoredStandby {
 
     private static StandbyRecord decode(ByteString stored) {
         try {
-            return StandbyRecord.parseFrom(stored);
+            return EncodedMessage.parse(StandbyRecord.getDefaultInstance(), stored);
         } catch (InvalidProtocolBufferException malformed) {
             throw new CorruptStoreException("cannot decode the cluster's stored standby status",
                     malformed);

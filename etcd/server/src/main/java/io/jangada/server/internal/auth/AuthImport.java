@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.jangada.api.auth.Role;
 import io.jangada.api.auth.User;
 import io.jangada.mvcc.HistoryImport;
+import io.jangada.server.internal.sizes.EncodedMessage;
 
 /** Writes users and roles into a store that is restored from a backup. Belongs to one thread. */
 public final class AuthImport {
@@ -35,7 +36,8 @@ public final class AuthImport {
      * @throws InvalidProtocolBufferException if it is invalid, or has another name
      */
     public void user(ByteString name, ByteString encoded) throws InvalidProtocolBufferException {
-        require(User.parseFrom(encoded).getName().equals(name), "user", name);
+        require(EncodedMessage.parse(User.getDefaultInstance(), encoded).getName().equals(name),
+                "user", name);
         into.putMeta(AuthStore.USER.concat(name), encoded);
     }
 
@@ -46,7 +48,8 @@ public final class AuthImport {
      * @throws InvalidProtocolBufferException if it is invalid, or has another name
      */
     public void role(ByteString name, ByteString encoded) throws InvalidProtocolBufferException {
-        require(Role.parseFrom(encoded).getName().equals(name), "role", name);
+        require(EncodedMessage.parse(Role.getDefaultInstance(), encoded).getName().equals(name),
+                "role", name);
         into.putMeta(AuthStore.ROLE.concat(name), encoded);
     }
 

@@ -14,6 +14,7 @@ import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.error.EtcdError;
+import io.jangada.server.internal.sizes.EncodedMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -103,12 +104,12 @@ public final class AuthStore {
         }
         SortedMap<String, User> users = new TreeMap<>();
         for (ByteString one : view.metaByPrefix(USER).values()) {
-            User user = User.parseFrom(one);
+            User user = EncodedMessage.parse(User.getDefaultInstance(), one);
             users.put(user.getName().toStringUtf8(), user);
         }
         SortedMap<String, Role> roles = new TreeMap<>();
         for (ByteString one : view.metaByPrefix(ROLE).values()) {
-            Role role = Role.parseFrom(one);
+            Role role = EncodedMessage.parse(Role.getDefaultInstance(), one);
             roles.put(role.getName().toStringUtf8(), role);
         }
         return new AuthState(row.byteAt(1) != 0, row.substring(2).asReadOnlyByteBuffer().getLong(),

@@ -14,6 +14,9 @@ import java.util.List;
  * @param urls sorted by their texts; at least one
  */
 public record PeerUrls(List<ServerUrl> urls) {
+    /** Each member stores and parses the URLs, and a follower must pass them to the leader in one question. */
+    private static final int CHARACTERS_MAX = 16 << 10;
+
     public PeerUrls {
         urls = urls.stream().sorted().toList();
     }
@@ -21,11 +24,15 @@ public record PeerUrls(List<ServerUrl> urls) {
     /**
      * Parses the URLs from a client's request.
      *
-     * @throws RequestRejected if there is none, or one is malformed or given twice
+     * @throws RequestRejected if there is none, one is malformed or given twice, or they are too long
      */
     public static PeerUrls parse(List<String> texts) {
+        String joined = String.join(",", texts);
+        if (joined.length() > CHARACTERS_MAX) {
+            throw new RequestRejected(EtcdError.MEMBER_BAD_URLS);
+        }
         try {
-            PeerUrls all = new PeerUrls(ServerUrl.parseList("peer URLs", String.join(",", texts)));
+            PeerUrls all = new PeerUrls(ServerUrl.parseList("peer URLs", joined));
             if (all.urls.stream().distinct().count() < texts.size()) {
                 throw new RequestRejected(EtcdError.MEMBER_BAD_URLS);
             }

@@ -13,6 +13,7 @@ import io.jangada.bbolt.BoltReader;
 import io.jangada.bbolt.BoltVisitor;
 import io.jangada.server.internal.apply.Fences;
 import io.jangada.server.internal.apply.StoredStandby;
+import io.jangada.server.internal.sizes.EncodedMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -97,8 +98,12 @@ public record SnapshotContent(FileChannel file, long bytes) {
         Map<String, ByteString> auth = named("auth");
         Users.Builder users = Users.newBuilder().setRevision(number(auth.get("authRevision")))
                 .setEnabled(!auth.getOrDefault("authEnabled", DISABLED).equals(DISABLED));
-        read("authUsers", (_, value) -> users.addUsers(User.parseFrom(value)));
-        read("authRoles", (_, value) -> users.addRoles(Role.parseFrom(value)));
+        read("authUsers", (_, value) -> users
+                .addUsers(EncodedMessage.parse(User.getDefaultInstance(),
+                        ByteString.copyFrom(value))));
+        read("authRoles", (_, value) -> users
+                .addRoles(EncodedMessage.parse(Role.getDefaultInstance(),
+                        ByteString.copyFrom(value))));
         return users.build();
     }
 

@@ -10,6 +10,7 @@ import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.trace.internal.LogListener;
 import io.jangada.server.internal.duties.LazyMember;
+import io.jangada.server.internal.sizes.EncodedMessage;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,9 +114,13 @@ final class LeaseEntries implements LogListener {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
                 case InternalRaftRequest.LEASE_GRANT_FIELD_NUMBER ->
-                    grants.put(LeaseGrantRequest.parseFrom(in.readBytes()).getID(), index);
+                    grants.put(EncodedMessage
+                            .parse(LeaseGrantRequest.getDefaultInstance(), in.readBytes()).getID(),
+                            index);
                 case InternalRaftRequest.LEASE_REVOKE_FIELD_NUMBER ->
-                    revocations.put(LeaseRevokeRequest.parseFrom(in.readBytes()).getID(), index);
+                    revocations.put(EncodedMessage
+                            .parse(LeaseRevokeRequest.getDefaultInstance(), in.readBytes()).getID(),
+                            index);
                 case InternalRaftRequest.LEASE_CHECKPOINT_FIELD_NUMBER ->
                     LeaseCheckpointRequest.parseFrom(in.readBytes()).getCheckpointsList()
                             .forEach(one -> checkpoints.put(one.getID(), index));

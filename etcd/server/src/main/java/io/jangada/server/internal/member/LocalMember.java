@@ -16,6 +16,7 @@ import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.ApplyResult;
+import io.jangada.server.internal.apply.EntryMemory;
 import io.jangada.server.internal.apply.Members;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.call.RequestContext;
@@ -215,7 +216,8 @@ public final class LocalMember {
                 ? request.toByteArray()
                 : request.toBuilder().setHeader(caller.header()).build().toByteArray();
         int extraBytes = request.hasStandby() ? STANDBY_EXTRA_BYTES : 0;
-        if (encoded.length - extraBytes > config.maxRequestBytes()) {
+        if (encoded.length - extraBytes > config.maxRequestBytes()
+                || !EntryMemory.canAllParse(encoded, store)) {
             answer.failed(EtcdError.REQUEST_TOO_LARGE);
             return;
         }

@@ -50,7 +50,7 @@ public final class GatedRegistry extends HandlerRegistry {
         methods = definitions.stream().flatMap(service -> service.getMethods().stream())
                 .collect(Collectors.toUnmodifiableMap(
                         method -> method.getMethodDescriptor().getFullMethodName(),
-                        DeepMarshaller::served));
+                        method -> method));
         isOpen = true;
         List.copyOf(waiting).forEach(this::run);
     }

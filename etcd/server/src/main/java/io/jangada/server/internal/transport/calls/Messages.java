@@ -1,35 +1,37 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport.calls;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Drainable;
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Encodes and decodes single messages of a stream. Each has a prefix: one byte that says whether it is compressed, and its length. Pure
- * functions.
+ * Encodes and unpacks single messages of a stream. Each has a prefix: one byte that says whether it is compressed, and its length. Any
+ * thread.
  */
 final class Messages {
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
     /** On the way to a stream, protobuf would put such a message into a new array anyway. */
     private static final int SMALL_BYTES_MAX = CodedOutputStream.DEFAULT_BUFFER_SIZE;
+    /** A new array for each request would add to the garbage of large values. */
+    private static final ThreadLocal<WeakReference<byte[]>> LAST_ARRAY = new ThreadLocal<>();
 
     private Messages() {}
 
@@ -72,18 +74,21 @@ final class Messages {
         return buffer.setInt(1, bytes - PREFIX_BYTES).writerIndex(bytes);
     }
 
-    /** Decodes a message without its prefix. */
-    static <T> T decode(MethodDescriptor.Marshaller<T> marshaller, ByteBuf message)
-            throws StatusException {
-        try {
-            return marshaller.parse(new Whole(message));
-        } catch (StatusRuntimeException malformed) {
-            throw malformed.getStatus().asException();
+    /** Copies a message without its prefix into the heap. The result is valid until this thread copies the next one. */
+    static ByteString borrow(ByteBuf message) {
+        int length = message.readableBytes();
+        WeakReference<byte[]> last = LAST_ARRAY.get();
+        byte[] array = last == null ? null : last.get();
+        if (array == null || array.length < length) {
+            array = new byte[length];
+            LAST_ARRAY.set(new WeakReference<>(array));
         }
+        message.readBytes(array, 0, length);
+        return UnsafeByteOperations.unsafeWrap(array, 0, length);
     }
 
     /** Decompresses a message without its prefix into the heap, up to {@code bytesMax}. */
-    static ByteBuf gunzip(ByteBuf message, int bytesMax) throws StatusException {
+    static ByteString gunzip(ByteBuf message, int bytesMax) throws StatusException {
         try (InputStream in = new GZIPInputStream(new ByteBufInputStream(message))) {
             byte[] plain = in.readNBytes(bytesMax);
             if (in.read() >= 0) {
@@ -93,17 +98,10 @@ final class Messages {
                                         + bytesMax)
                         .asException();
             }
-            return Unpooled.wrappedBuffer(plain);
+            return UnsafeByteOperations.unsafeWrap(plain);
         } catch (IOException _) {
             throw Status.INTERNAL.withDescription("the compressed message is not valid gzip data")
                     .asException();
-        }
-    }
-
-    /** With a known length, the marshaller parses from one array. */
-    private static final class Whole extends ByteBufInputStream implements KnownLength {
-        Whole(ByteBuf message) {
-            super(message);
         }
     }
 }

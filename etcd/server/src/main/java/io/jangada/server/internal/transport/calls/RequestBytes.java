@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport.calls;
 
-import io.grpc.MethodDescriptor;
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.server.internal.scheduler.Lane;
@@ -18,7 +18,6 @@ final class RequestBytes {
     /** Whether {@link #bytes} belong to the frame that is being read. Most requests are taken from there, without a copy. */
     private boolean isBorrowed;
     private boolean isEnded;
-    private int lastPlainBytes;
 
     RequestBytes(int messageBytesMax, boolean mayBeGzip) {
         this.messageBytesMax = messageBytesMax;
@@ -76,11 +75,6 @@ final class RequestBytes {
                 length, messageBytesMax);
     }
 
-    /** The size of the message that was taken last, without compression. */
-    int lastPlainBytes() {
-        return lastPlainBytes;
-    }
-
     /** The bytes of the next message that have not arrived. */
     int missingBytes() {
         return Math.clamp(Messages.PREFIX_BYTES + nextLength() - count(), 0, Integer.MAX_VALUE);
@@ -92,11 +86,12 @@ final class RequestBytes {
     }
 
     /**
-     * Takes the next message; null if it has not arrived in full.
+     * Takes the next message, without compression; null if it has not arrived in full. Parse it before this thread takes another.
      *
      * @throws StatusException if it is malformed or too long
      */
-    <T> @Nullable T take(MethodDescriptor.Marshaller<T> marshaller) throws StatusException {
+    @Nullable
+    ByteString take() throws StatusException {
         if (count() < Messages.PREFIX_BYTES + checkedLength()) {
             if (isEnded && count() > 0) {
                 throw Status.INTERNAL
@@ -114,9 +109,9 @@ final class RequestBytes {
                     .asException();
         }
         ByteBuf encoded = bytes.readSlice(bytes.readInt());
-        ByteBuf plain = flag == 0 ? encoded : Messages.gunzip(encoded, messageBytesMax);
-        lastPlainBytes = plain.readableBytes();
-        T message = Messages.decode(marshaller, plain);
+        ByteString message = flag == 0
+                ? Messages.borrow(encoded)
+                : Messages.gunzip(encoded, messageBytesMax);
         if (count() == 0) {
             release();
         }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.transport.calls;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -51,13 +52,16 @@ final class RequestFlow<A> {
             return null;
         }
         int before = bytes.count();
-        A request = bytes.take(call.getMethodDescriptor().getRequestMarshaller());
-        if (request != null) {
-            call.tracer().inboundWireSize(before - bytes.count() - Messages.PREFIX_BYTES);
-            countRequest(bytes.lastPlainBytes());
-            countBuffer();
+        ByteString plain = bytes.take();
+        if (plain == null) {
+            frames.consume(stream, 0);
+            return null;
         }
-        frames.consume(stream, request == null ? 0 : bytes.count());
+        A request = RequestParser.parse(call, plain);
+        call.tracer().inboundWireSize(before - bytes.count() - Messages.PREFIX_BYTES);
+        countRequest(plain.size());
+        countBuffer();
+        frames.consume(stream, bytes.count());
         return request;
     }
 
