@@ -235,9 +235,11 @@ final class BatchBuffer {
         if (buffer.remaining() >= count) {
             return;
         }
-        long wanted = Math.max((long) buffer.position() + count, 2L * buffer.capacity());
+        long needed = (long) buffer.position() + count;
+        long wanted = Math.max(needed, 2L * buffer.capacity());
+        // Only a collection frees a direct buffer, so a batch that fits into a reusable one gets no larger one.
         ByteBuffer larger = ByteBuffer.allocateDirect(
-                (int) Math.min(wanted, BYTES_MAX));
+                (int) Math.min(wanted, needed <= BYTES_KEPT ? BYTES_KEPT : BYTES_MAX));
         buffer = larger.put(buffer.flip());
     }
 }

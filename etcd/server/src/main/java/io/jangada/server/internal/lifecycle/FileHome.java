@@ -32,6 +32,7 @@ import io.jangada.server.internal.ports.PeerSchemes;
 import io.jangada.server.internal.restore.EtcdImport;
 import io.jangada.server.internal.restore.ForcedCluster;
 import io.jangada.server.internal.sizes.Sizes;
+import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
@@ -130,7 +131,8 @@ final class FileHome implements MemberHome {
         Network network = new TcpNetwork(new TcpIdentity(identity().clusterId(), self),
                 config.listenPeerUrls().stream().map(ServerUrl::address).toList(),
                 TcpOptions.PLAIN.withAdmission(port), TcpLimits.DEFAULTS, workers.peerRuntime());
-        return host.network(wires.apply(network));
+        return host.network(wires.apply(network))
+                .wal(WalConfig.DEFAULT.withBatchBytesMax(Sizes.ofProcess().walBatchBytes()));
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.sizes;
 
 import io.jangada.mvcc.rocksdb.RocksLimits;
+import io.jangada.wal.WalConfig;
 
 /**
  * The sizes of a member's caches, queues and thread pools, as its machine allows them (ADR 19). None of them changes the result of an entry.
@@ -29,6 +30,8 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
     private static final long HEAP_BYTES_PER_THREAD = 64 * MIB;
     /** The part of the heap that the caches, the log and the program itself take. */
     public static final long FIXED_HEAP_BYTES = 48 * MIB;
+    /** Such a batch fits into the buffer of 4 MiB that the log reuses. Only a collection frees a larger buffer. */
+    private static final int SMALL_WAL_BATCH_BYTES = 4_000_000;
     private static final int THREADS_MAX = 16;
     /** More would compete with the log for the disk. */
     private static final int DATABASE_THREADS_MAX = 8;
@@ -68,6 +71,13 @@ public record Sizes(long memoryBytes, long heapBytes, int processors, boolean is
     /** The size of the writes that wait for their result. The member holds each of them several times. */
     public long pendingWritesBytes() {
         return Math.max(heapBytes / 32, (heapBytes - FIXED_HEAP_BYTES) / 8);
+    }
+
+    /** The records of one fsync of the log. They wait in a direct buffer, and a follower that catches up fills it again and again. */
+    public int walBatchBytes() {
+        return heapBytes < USUAL_HEAP_BYTES / 8 * 7
+                ? SMALL_WAL_BATCH_BYTES
+                : WalConfig.DEFAULT.batchBytesMax();
     }
 
     /** The memory for RocksDB's writes. */
