@@ -6,6 +6,8 @@ GIB=$((1024 * MIB))
 SHARE_MAX=$((2 * GIB))
 # A smaller budget would not hold the smallest heap and the JVM. The user has probably left out the unit.
 BUDGET_MIN=$((64 * MIB))
+# The JVM's own memory under load: classes, compiled code, the compilers and the stacks.
+JVM=$((90 * MIB))
 # Up to this heap, the serial collector saves memory and processor time. Its pauses grow with the heap; those of G1 do not.
 SERIAL_HEAP_MAX=$GIB
 
@@ -52,13 +54,14 @@ size_for_server() {
   size_direct_memory
   options+=("-Djangada.memory=$((memory * 1024))" "-Djangada.memory.direct=$((direct * 1024))" "-Djangada.collector=${collector#Use}")
   if ! $is_own && [ "$memory" -le "$SHARE_MAX" ]; then options+=(-Djangada.memory.shared=true); fi
-  if [ "$memory" -lt $((512 * MIB)) ]; then
+  if [ "$memory" -le "$GIB" ]; then
     # Each compiler and each arena of glibc holds memory. Their numbers would follow the processors, of which the node may have many.
     options+=(-XX:CICompilerCount=2)
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
     # glibc would raise this threshold after the first large value, and then keep the memory of such values when they are freed.
     export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-131072}
-  elif [ -r "$huge_pages" ] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
+  fi
+  if [ "$memory" -ge $((512 * MIB)) ] && [ -r "$huge_pages" ] && read -r value <"$huge_pages" && [[ $value == *"[madvise]"* ]]; then
     options+=(-XX:+UseTransparentHugePages) # The kernel gives them only on request. They save processor time, and cost memory.
   fi
 }
@@ -106,30 +109,29 @@ size_heap() {
   if [ $((2 * heap)) -gt "$memory" ]; then memory=$((2 * heap < available ? 2 * heap : available)); fi
 }
 
-# The heap leaves room for the JVM itself, for RocksDB and for the buffers of connections: docs/server/sizing.md has a table.
+# All parts of the process must fit when they are full at once, as they are while a follower catches up on large values.
+# docs/server/sizing.md has a table.
 derive_heap() {
   if [ "$memory" -ge $((2 * GIB)) ]; then
     heap=$((memory / 2 < 16 * GIB ? memory / 2 : 16 * GIB))
-  elif [ "$memory" -ge $((576 * MIB)) ]; then
-    heap=$((memory - 256 * MIB < GIB ? memory - 256 * MIB : GIB))
-  elif [ "$memory" -ge $((228 * MIB)) ]; then
-    heap=$(((memory - 96 * MIB) * 2 / 3))
+  elif [ "$memory" -ge $((192 * MIB)) ]; then
+    # RocksDB and the free blocks of malloc get an eighth. The heap and the direct buffers share what the JVM leaves, two to one.
+    heap=$(((memory * 7 / 8 - JVM) * 2 / 3))
+    # Near 2 GiB, the cache of RocksDB grows faster than that eighth.
+    heap=$((heap < memory / 4 + GIB / 2 ? heap : memory / 4 + GIB / 2))
   else
-    # Under load, the rest does not fit into less than 140 MiB: most of it is classes and compiled code.
-    heap=$((memory > 172 * MIB ? memory - 140 * MIB : 32 * MIB))
+    # The direct buffers and RocksDB have their smallest sizes.
+    heap=$((memory > 172 * MIB ? memory - JVM - 50 * MIB : 32 * MIB))
   fi
   if user_size InitialHeapSize && [ "$kib" -gt "$heap" ]; then heap=$kib; fi
   options+=("-Xmx${heap}k")
 }
 
-# Sets direct. By default, direct buffers may take as much again as the heap, for which a small memory has no room. The limits for
-# answers and events add up to less than half of the heap.
+# Sets direct. By default, direct buffers may take as much again as the heap, for which the memory has no room. The limits for answers
+# and events add up to less than half of the heap.
 size_direct_memory() {
   local value kib
-  direct=$heap
-  if [ "$memory" -lt $((GIB + 256 * MIB)) ]; then
-    direct=$((heap / 2 > 32 * MIB ? heap / 2 : 32 * MIB))
-  fi
+  direct=$((heap / 2 > 32 * MIB ? heap / 2 : 32 * MIB))
   if user_size MaxDirectMemorySize; then direct=$kib; fi
   options+=("-XX:MaxDirectMemorySize=${direct}k")
 }

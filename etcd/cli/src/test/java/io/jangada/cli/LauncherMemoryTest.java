@@ -3,9 +3,11 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.internal.sizes.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,9 +30,9 @@ class LauncherMemoryTest {
 
     /* The table in docs/server/sizing.md. */
     @ParameterizedTest
-    @CsvSource({"192, 52, 32, Serial", "384, 192, 96, Serial", "768, 512, 256, Serial",
-        "1280, 1024, 1024, Serial", "2048, 1024, 1024, Serial", "4096, 2048, 2048, G1",
-        "65536, 16384, 16384, G1"})
+    @CsvSource({"192, 52, 32, Serial", "384, 164, 82, Serial", "768, 388, 194, Serial",
+        "1536, 836, 418, Serial", "2048, 1024, 512, Serial", "4096, 2048, 1024, G1",
+        "65536, 16384, 8192, G1"})
     void limitOfTheContainerDecidesHeapAndCollector(long limitMib, long heapMib, long directMib,
             String collector) {
         launcher.machineMib(128 << 10);
@@ -39,6 +41,25 @@ class LauncherMemoryTest {
         assertThat(launcher.options("etcd")).contains(heap(heapMib), memory(limitMib),
                 "-XX:MaxDirectMemorySize=" + (directMib << 10) + "k",
                 "-XX:+Use" + collector + "GC");
+    }
+
+    /* Native Memory Tracking shows up to 95 MiB for the JVM itself. */
+    @ParameterizedTest
+    @ValueSource(longs = {192, 256, 512, 1024, 1792, 1920, 2047, 2048, 8192})
+    void allPartsFitIntoTheLimitAtOnce(long limitMib) {
+        launcher.machineMib(128 << 10);
+        launcher.containerMib(limitMib);
+        List<String> options = launcher.options("etcd");
+        Sizes sizes = new Sizes(limitMib << 20, size(options, "-Xmx"), 2);
+        assertThat(sizes.heapBytes() + size(options, "-XX:MaxDirectMemorySize=")
+                + sizes.blockCacheBytes() + sizes.writeBuffersBytes() + (95 << 20))
+                .isLessThanOrEqualTo(sizes.memoryBytes());
+    }
+
+    private static long size(List<String> options, String prefix) {
+        return options.stream().filter(option -> option.startsWith(prefix))
+                .mapToLong(option -> Long.parseLong(option.replaceAll("\\D", "")) << 10).max()
+                .orElseThrow();
     }
 
     @Test
@@ -74,6 +95,8 @@ class LauncherMemoryTest {
         assertThat(launcher.run("etcd").output())
                 .contains("-XX:CICompilerCount=2", "arenas=2 mmap=131072")
                 .doesNotContain("HugePages");
+        launcher.containerMib(1024);
+        assertThat(launcher.run("etcd").output()).contains("arenas=2 mmap=131072");
     }
 
     @Test
@@ -81,7 +104,7 @@ class LauncherMemoryTest {
         launcher.machineMib(768);
         launcher.containerMib(4096);
 
-        assertThat(launcher.options("etcd")).contains(heap(512), memory(768));
+        assertThat(launcher.options("etcd")).contains(heap(388), memory(768));
     }
 
     @Test
@@ -89,11 +112,11 @@ class LauncherMemoryTest {
         Files.delete(launcher.file("proc/meminfo"));
 
         launcher.tool("sysctl", "echo " + bytes(768));
-        assertThat(launcher.options("etcd")).contains(heap(512));
+        assertThat(launcher.options("etcd")).contains(heap(388));
 
         launcher.tool("sysctl", "exit 1");
         launcher.tool("getconf", "[ $1 = PAGESIZE ] && echo 4096 || echo " + (384 << 8));
-        assertThat(launcher.options("etcd")).contains(heap(192));
+        assertThat(launcher.options("etcd")).contains(heap(164));
 
         launcher.tool("getconf", "echo undefined");
         assertThat(launcher.options("etcd")).contains(heap(1024));
@@ -113,10 +136,10 @@ class LauncherMemoryTest {
         launcher.write("proc/self/cgroup", "0::/system.slice/jangada.service\n");
         launcher.write("sys/fs/cgroup/system.slice/jangada.service/memory.max", bytes(4096));
         launcher.write("sys/fs/cgroup/system.slice/jangada.service/memory.high", bytes(768));
-        assertThat(launcher.options("etcd")).contains(heap(512));
+        assertThat(launcher.options("etcd")).contains(heap(388));
 
         launcher.write("sys/fs/cgroup/system.slice/memory.max", bytes(384));
-        assertThat(launcher.options("etcd")).contains(heap(192));
+        assertThat(launcher.options("etcd")).contains(heap(164));
     }
 
     @Test
@@ -145,7 +168,7 @@ class LauncherMemoryTest {
         launcher.write("sys/fs/cgroup/memory/memory.stat", "cache 5\nhierarchical_memory_limit "
                 + bytes(384) + "hierarchical_memsw_limit " + NO_LIMIT_OF_VERSION_1);
 
-        assertThat(launcher.options("etcd")).contains(heap(192));
+        assertThat(launcher.options("etcd")).contains(heap(164));
     }
 
     @Test
@@ -153,7 +176,7 @@ class LauncherMemoryTest {
         launcher.containerMib(192);
 
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "-XX:MaxRAM=768m").options("etcd"))
-                .contains(heap(512));
+                .contains(heap(388));
         assertThat(launcher.with("JANGADA_JAVA_OPTS", "-XX:-UseContainerSupport").options("etcd"))
                 .contains(heap(1024));
     }
@@ -221,7 +244,7 @@ class LauncherMemoryTest {
     void limitCountsWithoutMeminfo() throws IOException {
         Files.delete(launcher.file("proc/meminfo"));
         launcher.containerMib(384);
-        assertThat(launcher.options("etcd")).contains(heap(192));
+        assertThat(launcher.options("etcd")).contains(heap(164));
     }
 
     private static String heap(long mib) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A control group with a memory limit and no swap. It lies below the group of this process, whose limits still apply. */
-final class Cgroup implements AutoCloseable {
+public final class Cgroup implements AutoCloseable {
 
     private static final String MOUNT = "/sys/fs/cgroup";
 
@@ -20,7 +20,7 @@ final class Cgroup implements AutoCloseable {
     }
 
     /** Creates a group, or prints why it cannot. That takes root, and with cgroup v2 a parent that delegates the memory controller. */
-    static Optional<Cgroup> maybeCreate(long limitBytes) {
+    public static Optional<Cgroup> maybeCreate(long limitBytes) {
         try {
             var group = new Cgroup(Files.createTempDirectory(parent(), "jangada-load-"));
             try {
@@ -32,7 +32,8 @@ final class Cgroup implements AutoCloseable {
             return Optional.of(group);
         } catch (IOException refused) {
             System.out.println(
-                    "no cgroup, so the test sets MaxRAM and checks the peak memory: " + refused);
+                    "no cgroup, so the test sets the budget and checks the peak memory: "
+                            + refused);
             return Optional.empty();
         }
     }
@@ -66,7 +67,7 @@ final class Cgroup implements AutoCloseable {
     }
 
     /** The words before a command that is to run in this group. */
-    List<String> wrapper() {
+    public List<String> wrapper() {
         return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"",
                 folder.resolve("cgroup.procs").toString());
     }
