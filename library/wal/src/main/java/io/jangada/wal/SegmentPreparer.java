@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -99,7 +100,7 @@ final class SegmentPreparer {
         removed = begin(() -> {
             if (before.isCompletedExceptionally()) {
                 // A later segment must not be deleted before an earlier one.
-                throw new IOException(before.exceptionNow());
+                throw new IOException(before.exceptionNow().getMessage(), before.exceptionNow());
             }
             unneeded.add(segment);
             removeUnneeded(keeps);
@@ -126,7 +127,17 @@ final class SegmentPreparer {
             LOGGER.log(Level.DEBUG,
                     "cannot delete an old log segment because the disk is full; retrying later",
                     noRoom);
+        } catch (IOException failed) {
+            throw new IOException("cannot delete " + unneeded.getFirst().getFileName() + ": "
+                    + reason(failed), failed);
         }
+    }
+
+    /* The message of a denial is only the file's name. */
+    private static String reason(IOException failed) {
+        return failed instanceof AccessDeniedException
+                ? "permission denied"
+                : String.valueOf(failed.getMessage());
     }
 
     private boolean isKept(Path segment) throws IOException {
@@ -145,10 +156,7 @@ final class SegmentPreparer {
      */
     void checkRemoved() throws IOException {
         if (removed.isCompletedExceptionally()) {
-            throw new IOException(
-                    "cannot delete an old log segment; check the disk and the permissions of the"
-                            + " WAL directory",
-                    removed.exceptionNow());
+            throw new IOException(removed.exceptionNow().getMessage(), removed.exceptionNow());
         }
     }
 

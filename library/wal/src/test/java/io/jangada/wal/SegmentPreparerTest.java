@@ -4,6 +4,7 @@ package io.jangada.wal;
 import static io.jangada.wal.WalFixture.DIRECTORY;
 import static io.jangada.wal.WalFixture.segment;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
@@ -115,6 +116,20 @@ final class SegmentPreparerTest {
         preparer.remove(oldSegment(3));
         assertThat(disk.list(DIRECTORY))
                 .containsExactly(SegmentPreparer.TEMPORARY, SegmentPreparer.SPARE);
+    }
+
+    @Test
+    void failedDeletionNamesTheFirstSegmentAndTheReason() throws IOException {
+        SegmentPreparer preparer = preparer(Runnable::run);
+        List<Path> old = List.of(oldSegment(1), oldSegment(2));
+        disk.faults((call, path) -> call == DiskCall.RENAME || call == DiskCall.DELETE
+                ? Optional.of(new DiskFault(DiskError.EACCES, DiskFault.Done.NOTHING))
+                : Optional.empty());
+
+        old.forEach(preparer::remove);
+
+        assertThatThrownBy(preparer::checkRemoved)
+                .hasMessage("cannot delete " + segment(1).getFileName() + ": permission denied");
     }
 
     private SegmentPreparer preparer(Executor background) throws IOException {
