@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes the schemes of three members, as "Turning on peer TLS" in docs/server/security.md says, and upgrades members with wrong ones. */
 @Tag("thorough")
@@ -111,9 +112,8 @@ class PeerTlsIT {
         assertThat(logs()).contains(WRONG_URL).doesNotContainPattern(WRONG_TRANSPORT);
     }
 
-    /* The remedy keeps TLS on. */
     @Test
-    void restartOfAllAfterOneUpdateCanBeRepaired() throws Exception {
+    void restartOfAllAfterOneUpdateKeepsTheQuorum() throws Exception {
         found(Release.THIS_BUILD, "http");
         Member updated = members.getFirst();
         update(updated, "https");
@@ -121,24 +121,16 @@ class PeerTlsIT {
             awaitUrl(member, updated.peerUrl("https"));
         }
         members.forEach(Member::stop);
-        for (Member member : members) {
-            member.start(Release.THIS_BUILD, "https");
-        }
-        updated.process.says("it may want TLS");
 
-        for (Member member : members) {
-            member.process.close();
-            for (Path file : member.urlFiles()) {
-                Files.delete(file);
-            }
-        }
         found(Release.THIS_BUILD, "https");
 
+        updated.process.says("a peer wants TLS although its URL is not https");
         members.subList(1, 3).forEach(member -> update(member, "https"));
     }
 
-    @Test
-    void memberThatHasMissedAllUpdatesServesWithTheFileOfAnother() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatHasMissedAllUpdatesServes(boolean getsTheFileOfAnother) throws Exception {
         found(Release.THIS_BUILD, "http");
         List<String> ids = members.stream().map(this::id).toList();
         Member late = members.getLast();
@@ -151,9 +143,11 @@ class PeerTlsIT {
             early.start(Release.THIS_BUILD, "https").awaitReady();
         }
 
-        for (Path file : members.getFirst().urlFiles()) {
-            Files.copy(file, late.dataDir().resolve("member").resolve(file.getFileName()),
-                    StandardCopyOption.REPLACE_EXISTING);
+        if (getsTheFileOfAnother) {
+            for (Path file : members.getFirst().urlFiles()) {
+                Files.copy(file, late.dataDir().resolve("member").resolve(file.getFileName()),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
         }
 
         late.start(Release.THIS_BUILD, "http").awaitReady();

@@ -32,6 +32,8 @@ final class Connection extends ByteToMessageDecoder {
     static final int HANDSHAKE_BYTES_MAX = 512;
     /** The reason for a close without a known reason. */
     static final String CLOSED_BY_OTHER = "closed by the other end";
+    /** The reason for a close after a TLS record has arrived in place of a frame. */
+    static final String SPEAKS_TLS = "the other end speaks TLS, this member does not; check the schemes of the peer URLs";
     /** The first bytes of TLS records. As frame lengths, they would be above 352,000,000. */
     private static final int TLS_ALERT = 0x1503;
     private static final int TLS_HANDSHAKE = 0x1603;
@@ -195,8 +197,7 @@ final class Connection extends ByteToMessageDecoder {
         }
         int length = in.getInt(in.readerIndex());
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
-            throw new ProtocolException(
-                    "the other end speaks TLS, this member does not; check the schemes of the peer URLs");
+            throw new ProtocolException(SPEAKS_TLS);
         }
         if (length < Frame.HEAD_BYTES || length > frameBytesMax) {
             if (!hasReadFrame && HttpSniffer.isHttp(in)) {

@@ -3,6 +3,7 @@ package io.jangada.network.tcp;
 
 import io.jangada.network.HostPort;
 import io.jangada.network.internal.ChannelTimers;
+import io.jangada.network.internal.LoggedReasons;
 import io.jangada.network.internal.SocketFailure;
 import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.raft.model.Bytes;
@@ -13,6 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.ssl.SslContext;
 import java.net.ConnectException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -22,15 +24,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to a peer and introduces this member. Thread-safe: immutable; each attempt runs on its
+ * Connects to a peer and introduces this member. Thread-safe: each attempt runs on its
  * event loop.
  */
 final class Dialer {
+    private static final System.Logger LOG = System.getLogger(Dialer.class.getName());
     private static final long NO_GROUP = 0;
 
     /**
@@ -80,6 +84,7 @@ final class Dialer {
     private final Compression compression;
     private final Doorkeeper doorkeeper;
     private final PeerHooks hooks;
+    private final LoggedReasons wrongSchemes;
 
     Dialer(TcpIdentity identity, TcpLimits limits, TcpRuntime runtime, ChannelGroup channels,
             TcpOptions options, Names names) {
@@ -93,6 +98,7 @@ final class Dialer {
         this.compression = options.compression();
         this.doorkeeper = new Doorkeeper(options, runtime.blocking());
         this.hooks = options.hooks();
+        this.wrongSchemes = new LoggedReasons(runtime.clock());
     }
 
     /**
@@ -197,7 +203,11 @@ final class Dialer {
                 end(reasons.toString());
                 return;
             }
-            Opening current = new Opening(this, address.toString());
+            connect(new Opening(this, address, null));
+        }
+
+        private void connect(Opening current) {
+            SocketAddress address = current.address;
             opening = current;
             ChannelFuture connected = sockets.connecting(address).group(loop)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -242,7 +252,9 @@ final class Dialer {
     /** A connection during the handshake. Belongs to its event loop. */
     private final class Opening implements Conversation {
         private final Dialing dialing;
-        private final String remote;
+        private final SocketAddress address;
+        /** Null unless this is the second connection to an address that has hung up on plain text. */
+        private final @Nullable CompletableFuture<SslContext> secondTls;
         private @Nullable Connection connection;
         /** Whether the handshake has begun, and has not reached its time limit. */
         private boolean isUnderWay;
@@ -250,9 +262,11 @@ final class Dialer {
         private boolean isWelcomed;
         private boolean closed;
 
-        Opening(Dialing dialing, String remote) {
+        Opening(Dialing dialing, SocketAddress address,
+                @Nullable CompletableFuture<SslContext> secondTls) {
             this.dialing = dialing;
-            this.remote = remote;
+            this.address = address;
+            this.secondTls = secondTls;
         }
 
         private void begin() {
@@ -261,7 +275,9 @@ final class Dialer {
                 return;
             }
             isUnderWay = true;
-            isTls = encryption.dialed(current, dialing.peer,
+            var tls = secondTls == null ? encryption.first(dialing.peer) : secondTls;
+            isTls = tls != null;
+            Encryption.dialed(current, dialing.peer, tls,
                     () -> current.send(FrameKind.HELLO, NO_GROUP, dialing.hello.encoded()));
             int millis = dialing.attempt.patience().handshakeMillis();
             ChannelTimers.schedule(current.channel(), () -> {
@@ -317,6 +333,12 @@ final class Dialer {
             switch (verdict) {
                 case Admission.Admitted _ -> {
                     dialing.done = true;
+                    if (secondTls != null && wrongSchemes.add(dialing.peer.toString())) {
+                        LOG.log(System.Logger.Level.WARNING,
+                                "a peer wants TLS although its URL is not https, so this member has connected with TLS"
+                                        + " address=" + dialing.peer
+                                        + " hint=\"correct the peer URL with etcdctl member update\"");
+                    }
                     current.become(dialing.attempt.established(current), limits.frameBytesMax());
                     if (dialing.hello.stream() == StreamKind.MESSAGES) {
                         hooks.established(dialing.hello.to());
@@ -335,18 +357,32 @@ final class Dialer {
 
         @Override
         public void closed(String reason) {
-            if (!closed) {
-                closed = true;
-                if (isUnderWay && !dialing.done && !Acceptor.isProbe(reason)) {
-                    dialing.attempt.rejected();
-                }
-                boolean mute = reason.equals(Connection.CLOSED_BY_OTHER) && !isTls;
-                dialing.reasons.add(remote + ": " + reason
-                        + (mute
-                                ? " without a response: it may want TLS, but this member connected in plain text"
-                                : ""));
-                dialing.next();
+            if (closed) {
+                return;
             }
+            closed = true;
+            boolean hasFailed = isUnderWay && !dialing.done;
+            Optional<CompletableFuture<SslContext>> tls = hasFailed && !isTls && !isWelcomed
+                    ? encryption.second(reason)
+                    : Optional.empty();
+            if (tls.isPresent()) {
+                dialing.connect(new Opening(dialing, address, tls.get()));
+                return;
+            }
+            if (hasFailed && !Acceptor.isProbe(reason)) {
+                dialing.attempt.rejected();
+            }
+            dialing.reasons.add(address + ": " + explained(reason));
+            dialing.next();
+        }
+
+        private String explained(String reason) {
+            if (secondTls != null) {
+                return "plain text failed, and so did TLS: " + reason;
+            }
+            return reason.equals(Connection.CLOSED_BY_OTHER) && !isTls
+                    ? reason + " without a response: it may want TLS, but this member connected in plain text"
+                    : reason;
         }
     }
 }

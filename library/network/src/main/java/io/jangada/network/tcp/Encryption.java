@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to connections, if it is configured. If a handshake fails, the connection closes with a
@@ -31,20 +32,29 @@ final class Encryption {
                 .orElseGet(() -> PeerEncryption.everywhere(options.tls()));
     }
 
-    /**
-     * Adds TLS to a connection from this member to {@code peer}. After {@code then}, data may be
-     * sent.
-     *
-     * @return whether the connection uses TLS
-     */
-    boolean dialed(Connection connection, HostPort peer, Runnable then) {
-        Optional<CompletableFuture<SslContext>> tls = choice.dialer(peer);
-        if (tls.isEmpty()) {
+    /** The TLS of the first connection to {@code peer}; null for plain text. */
+    @Nullable
+    CompletableFuture<SslContext> first(HostPort peer) {
+        return choice.dialer(peer).orElse(null);
+    }
+
+    /** The TLS of a second connection, after one in plain text has closed for {@code reason}; empty if TLS would not help. */
+    Optional<CompletableFuture<SslContext>> second(String reason) {
+        // A member's TLS port hangs up on plain text. A proxy may send an alert.
+        return Acceptor.isProbe(reason) || reason.equals(Connection.SPEAKS_TLS)
+                ? choice.secondDialer()
+                : Optional.empty();
+    }
+
+    /** Adds {@code tls}, if present, to a connection from this member to {@code peer}. After {@code then}, data may be sent. */
+    static void dialed(Connection connection, HostPort peer,
+            @Nullable CompletableFuture<SslContext> tls, Runnable then) {
+        if (tls == null) {
             then.run();
-            return false;
+            return;
         }
         String host = peer.socket().isPresent() ? HERE : peer.host();
-        var _ = tls.get().whenComplete((context, failure) -> onLoop(connection, () -> {
+        var _ = tls.whenComplete((context, failure) -> onLoop(connection, () -> {
             if (failure == null) {
                 handshake(connection,
                         channel -> context.newHandler(channel.alloc(), host, peer.port()), then);
@@ -52,7 +62,6 @@ final class Encryption {
                 connection.close("this member cannot use TLS: " + failure.getMessage());
             }
         }));
-        return true;
     }
 
     /** Adds TLS to a connection from a peer to the port at {@code address}. Nothing is read before that. */

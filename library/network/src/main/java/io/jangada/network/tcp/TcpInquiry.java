@@ -9,19 +9,21 @@ import io.jangada.raft.model.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a member on its peer port for the members of a group. For a future member that only knows
  * addresses: it has no ID yet, and needs no {@link TcpNetwork}.
  */
 public final class TcpInquiry {
-    private final TcpOptions options;
+    private final Encryption encryption;
     private final TcpLimits limits;
     private final TcpRuntime runtime;
 
@@ -35,7 +37,7 @@ public final class TcpInquiry {
 
     /** Connects in the same way as a network with these arguments. */
     public TcpInquiry(TcpOptions options, TcpLimits limits, TcpRuntime runtime) {
-        this.options = options;
+        this.encryption = new Encryption(options);
         this.limits = limits;
         this.runtime = runtime;
     }
@@ -62,6 +64,17 @@ public final class TcpInquiry {
     }
 
     private CompletableFuture<Reply> ask(SocketAddress place, HostPort address, long group) {
+        CompletableFuture<SslContext> tls = encryption.first(address);
+        CompletableFuture<Reply> first = ask(place, address, group, tls);
+        return tls != null
+                ? first
+                : first.exceptionallyCompose(failure -> encryption
+                        .second(String.valueOf(failure.getMessage()))
+                        .map(second -> ask(place, address, group, second)).orElse(first));
+    }
+
+    private CompletableFuture<Reply> ask(SocketAddress place, HostPort address, long group,
+            @Nullable CompletableFuture<SslContext> tls) {
         CompletableFuture<Reply> future = new CompletableFuture<>();
         Asking asking = new Asking(future);
         var connected = SocketTypes.of(runtime.loops()).connecting(place).group(runtime.loops())
@@ -77,7 +90,7 @@ public final class TcpInquiry {
         var _ = connected.addListener(done -> {
             Connection connection = connected.channel().pipeline().get(Connection.class);
             if (done.isSuccess() && connection != null) {
-                begin(connection, address, group);
+                begin(connection, address, group, tls);
             } else {
                 asking.closed(SocketFailure.reason(done.cause()));
             }
@@ -85,8 +98,9 @@ public final class TcpInquiry {
         return future;
     }
 
-    private void begin(Connection connection, HostPort address, long group) {
-        boolean _ = new Encryption(options).dialed(connection, address, () -> connection
+    private void begin(Connection connection, HostPort address, long group,
+            @Nullable CompletableFuture<SslContext> tls) {
+        Encryption.dialed(connection, address, tls, () -> connection
                 .send(FrameKind.QUESTION, group, ByteBuffer.allocate(1)));
         int millis = limits.times().handshakeMillis();
         ChannelTimers.schedule(connection.channel(),

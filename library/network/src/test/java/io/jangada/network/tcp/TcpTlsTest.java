@@ -9,6 +9,8 @@ import io.jangada.network.RecordingListener;
 import io.jangada.network.Samples;
 import io.jangada.network.Warnings;
 import io.jangada.network.tcp.Members.Member;
+import io.jangada.network.tcp.internal.PeerEncryption;
+import io.jangada.network.tcp.internal.PeerHooks;
 import io.jangada.network.tls.ManualClock;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.PeerTrust;
@@ -23,6 +25,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.EntryType;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
+import io.netty.handler.ssl.SslContext;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -30,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -166,6 +170,80 @@ class TcpTlsTest {
         reaches(two, one, 1);
         assertThat(one.network().stats().get(0).connection().connects()).isEqualTo(1);
         assertThat(two.network().stats().get(0).connection().connects()).isEqualTo(1);
+    }
+
+    @Test
+    void memberDialsAgainWithTlsIfAPeerHangsUpOnPlainText() throws Exception {
+        TcpOptions upgrading = upgrading(authority.mutual("one", HOST));
+        Member one = members.start(1, upgrading);
+        Member two = members.start(2, options(authority.mutual("two", HOST)));
+        two.heard().rosters.put(1L, Bytes.utf8("ours"));
+
+        try (var warnings = new Warnings(Dialer.class.getName())) {
+            Members.introduce(1, one, 2, two);
+            reaches(one, two, 2);
+
+            assertThat(snapshot(one, new MemorySource(1_000, Long.MAX_VALUE))).isTrue();
+            assertThat(one.network().locate(Members.peer(2, new HostPort(HOST, 1), two.address()))
+                    .get()).contains(two.address());
+            assertThat(warnings.lines()).singleElement().asString().contains("a peer wants TLS");
+        }
+        assertThat(new TcpInquiry(upgrading, Members.LIMITS, members.runtime())
+                .ask(two.address(), 1).get()).isEqualTo(Bytes.utf8("ours"));
+        assertThat(failure(two, 1)).contains("TLS handshake");
+        assertThat(one.heard().received).isEmpty();
+    }
+
+    @Test
+    void secondConnectionChecksThePeersCertificate() throws Exception {
+        Member one = members.start(1, upgrading(authority.mutual("one", HOST)));
+
+        refuses(one, options(new TestAuthority(directory, "stranger").mutual("other", HOST)),
+                "plain text failed, and so did TLS: the other end's certificate is not accepted",
+                "");
+    }
+
+    /** Listens and dials in plain text, and has {@code tls} for a second connection. */
+    private TcpOptions upgrading(PeerTls tls) throws Exception {
+        return TcpOptions.PLAIN
+                .withAdmission(new Upgrading(TlsContexts.open(tls, Runnable::run, clock)));
+    }
+
+    private record Upgrading(TlsContexts tls) implements Admission, PeerHooks, PeerEncryption {
+        @Override
+        public Optional<PeerEncryption> encryption() {
+            return Optional.of(this);
+        }
+
+        @Override
+        public Optional<TlsContexts> listener(HostPort address) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<CompletableFuture<SslContext>> dialer(HostPort address) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<CompletableFuture<SslContext>> secondDialer() {
+            return Optional.of(PeerEncryption.dialerOf(tls));
+        }
+
+        @Override
+        public Bytes credential() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public boolean mustBeChecked() {
+            return false;
+        }
+
+        @Override
+        public Verdict admit(long peer, Bytes credential) {
+            return new Admitted();
+        }
     }
 
     @Test

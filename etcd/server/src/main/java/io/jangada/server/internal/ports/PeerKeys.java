@@ -7,6 +7,7 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
+import io.jangada.server.config.TlsSide;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.Objects;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts for a member's peers. A member without {@code https} URLs of its own reads its certificate only when it first connects
- * to a peer that has one. Thread-safe: one lock, held while it reads files.
+ * to a peer with TLS. Thread-safe: one lock, held while it reads files.
  */
 public final class PeerKeys {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerKeys.class);
@@ -55,7 +56,10 @@ public final class PeerKeys {
         }
     }
 
-    /** Each port follows its listen URL, and {@code dialsWithTls} decides for the addresses of peers. */
+    /**
+     * Each port follows its listen URL, and {@code dialsWithTls} decides for the addresses of peers. If a peer hangs up on plain text, a
+     * member with a peer certificate dials again with TLS.
+     */
     public PeerEncryption encryption(Predicate<HostPort> dialsWithTls) {
         return new PeerEncryption() {
             @Override
@@ -69,6 +73,13 @@ public final class PeerKeys {
             @Override
             public Optional<CompletableFuture<SslContext>> dialer(HostPort address) {
                 return dialsWithTls.test(address) ? Optional.of(currentDialer()) : Optional.empty();
+            }
+
+            @Override
+            public Optional<CompletableFuture<SslContext>> secondDialer() {
+                return config.tls().peers() instanceof TlsSide.Plain
+                        ? Optional.empty()
+                        : Optional.of(currentDialer());
             }
         };
     }

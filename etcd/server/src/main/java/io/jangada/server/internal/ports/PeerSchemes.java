@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a connection to a peer uses TLS (ADR 42). A member obeys the scheme of each peer URL, as etcd does.
+ * Decides whether the first connection to a peer uses TLS (ADR 42). A member obeys the scheme of each peer URL, as etcd does.
  *
  * <p>Releases up to 0.6.0 ignored these schemes, so their member lists may be wrong. A member without a {@link PeerUrlsFile} therefore
  * connects as it listens. It begins to obey once it has caught up, and finds that no URL contradicts that.

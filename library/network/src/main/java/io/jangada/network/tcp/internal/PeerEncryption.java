@@ -15,6 +15,14 @@ public interface PeerEncryption {
     /** The TLS of a new connection to {@code address}; empty for plain text. If the future fails, the connection fails too. */
     Optional<CompletableFuture<SslContext>> dialer(HostPort address);
 
+    /**
+     * The TLS of a second connection to an address that has hung up on plain text; empty if there is no second connection. Nothing ever
+     * falls back from TLS to plain text.
+     */
+    default Optional<CompletableFuture<SslContext>> secondDialer() {
+        return Optional.empty();
+    }
+
     /** The same {@code tls}, or none, for all addresses. */
     static PeerEncryption everywhere(Optional<TlsContexts> tls) {
         return new PeerEncryption() {
