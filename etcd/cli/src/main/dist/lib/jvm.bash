@@ -43,6 +43,10 @@ options=(
 )
 # A member has one certificate, and so no use for the name that a client asks for (SNI). The JDK would refuse names such as stack_etcd.
 options+=(-Djdk.tls.server.disableExtensions=server_name)
+# Certificate files often end with a bundle of CAs. Go accepts 256 KiB of certificates; the JDK stops at 8 or 10, and at 32 KiB.
+options+=(-Djdk.tls.maxCertificateChainLength=1000 -Djdk.tls.maxHandshakeMessageSize=262144)
+# The JDK would put both chains into a session ticket, and fail the connection beyond 64 KiB. A session lasts only a second anyway.
+options+=(-Djdk.tls.server.enableSessionTicketExtension=false -Djdk.tls.server.newSessionTicketCount=0)
 # For programs that run for long. Inlining only small methods shortens the warm-up: with the JVM's default limits, a new cluster does half
 # as many puts. At a depth of only 3, even constructors stay calls, and a warm put costs a tenth more.
 # Do not add AOTCompileEagerly: compiling all recorded methods at the start takes the processors from the first requests.

@@ -1,11 +1,13 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.network.tls;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -16,18 +18,37 @@ import javax.net.ssl.SSLHandshakeException;
  */
 final class BackgroundHandshake extends SslHandler {
     private final Steps steps;
+    private final LongMessages longMessages;
 
-    private BackgroundHandshake(SSLEngine engine, Steps steps) {
+    private BackgroundHandshake(SSLEngine engine, Steps steps, LongMessages longMessages) {
         super(engine, steps);
         this.steps = steps;
+        this.longMessages = longMessages;
     }
 
-    /** A handler for {@code channel}, whose handshake runs on {@code threads}. */
-    static SslHandler of(SSLEngine engine, Channel channel, AtMost threads) {
+    /** A handler for {@code channel}, whose handshake runs on {@code threads}. A long handshake message needs one of {@code permits}. */
+    static SslHandler of(SSLEngine engine, Channel channel, AtMost threads, Semaphore permits) {
         Steps steps = new Steps(channel, engine, threads);
-        SslHandler handler = new BackgroundHandshake(engine, steps);
+        SslHandler handler = new BackgroundHandshake(engine, steps, new LongMessages(permits));
         handler.handshakeFuture().addListener(_ -> steps.end());
         return handler;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        context.pipeline().addAfter(context.name(), null, longMessages);
+        super.handlerAdded(context);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object read) throws Exception {
+        longMessages.arrived(read instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
+        super.channelRead(context, read);
+        if (context.channel().isOpen() && !longMessages.mayContinue()) {
+            context.fireExceptionCaught(new SSLHandshakeException(LongMessages.CONNECTIONS_MAX
+                    + " other connections are sending long certificate chains or handshake messages"));
+            var _ = context.channel().close();
+        }
     }
 
     /* During a handshake, the superclass asks for more bytes here, whatever the channel's setting. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.TrustManager;
@@ -58,6 +59,7 @@ public final class TlsContexts {
     private final AtMost named;
     /** Computes the other handshakes of accepted connections, on at most half of the cores. */
     private final AtMost computing;
+    private final Semaphore longMessages = new Semaphore(LongMessages.CONNECTIONS_MAX);
     private final InstantSource clock;
     private final AtomicLong lookedMillis;
     private final ReloadedFiles<Loaded> loaded;
@@ -162,10 +164,10 @@ public final class TlsContexts {
         if (isNamed && channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress() != null) {
             return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc(),
-                    from.getAddress().getHostAddress(), from.getPort()), channel, named);
+                    from.getAddress().getHostAddress(), from.getPort()), channel, named, longMessages);
         }
         return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc()), channel,
-                computing);
+                computing, longMessages);
     }
 
     private boolean isTimeToLook() {

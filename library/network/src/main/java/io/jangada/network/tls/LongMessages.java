@@ -1,0 +1,61 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package io.jangada.network.tls;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Limits how many connections may be receiving a long handshake message at once. The JDK buffers each such message on the heap, for any
+ * stranger, and a program that accepts long certificate chains allows 256 KiB for it.
+ *
+ * <p>This handler follows a connection's TLS handler. No application data can arrive within a handshake message (RFC 8446, 5.1), so the
+ * bytes since the last data show how much the JDK may hold. Belongs to the connection's loop.
+ */
+final class LongMessages extends ChannelInboundHandlerAdapter {
+    static final int CONNECTIONS_MAX = 32;
+    /** The JDK's default limit for a handshake message. */
+    private static final int SHORT_BYTES_MAX = 32 << 10;
+
+    private final Semaphore permits;
+    private long bytesSinceData;
+    private boolean hasPermit;
+
+    /** For one connection. All connections of a port share {@code permits}. */
+    LongMessages(Semaphore permits) {
+        this.permits = permits;
+    }
+
+    /** Counts encrypted bytes before the TLS handler reads them. */
+    void arrived(int bytes) {
+        bytesSinceData += bytes;
+    }
+
+    /** Whether the connection may stay open, after the TLS handler has read what has arrived. */
+    boolean mayContinue() {
+        if (bytesSinceData <= SHORT_BYTES_MAX) {
+            return true;
+        }
+        hasPermit = hasPermit || permits.tryAcquire();
+        return hasPermit;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object data) {
+        release();
+        context.fireChannelRead(data);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        release();
+    }
+
+    private void release() {
+        bytesSinceData = 0;
+        if (hasPermit) {
+            hasPermit = false;
+            permits.release();
+        }
+    }
+}
