@@ -3,7 +3,11 @@ package io.jangada.network.tls;
 
 import static io.jangada.network.tls.PathRules.name;
 
+import io.jangada.network.pem.internal.Der;
+import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -31,8 +35,30 @@ final class AuthorityLimits {
         if (isTrusted) {
             requireCheckable(authority);
         }
-        if (has(authority, NAME_CONSTRAINTS) && hasBouncyCastle()) {
+        if (!has(authority, NAME_CONSTRAINTS)) {
+            return;
+        }
+        if (hasBouncyCastle()) {
             AllowedNames.check(authority, below);
+        } else if (!canJdkCheckNames(authority, below)) {
+            throw needsBouncyCastle(authority);
+        }
+    }
+
+    /** Whether the JDK can read the name constraints of {@code authority}, and the names {@code below}. If not, it ignores them. */
+    static boolean canJdkCheckNames(X509Certificate authority, List<X509Certificate> below) {
+        try {
+            new X509CertSelector().setNameConstraints(
+                    Der.parse(authority.getExtensionValue(NAME_CONSTRAINTS)).contents());
+            for (X509Certificate one : below) {
+                if (has(one, AlternativeNames.EXTENSION)
+                        && one.getSubjectAlternativeNames() == null) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | CertificateParsingException _) {
+            return false;
         }
     }
 
@@ -50,10 +76,14 @@ final class AuthorityLimits {
     /** Throws if the trusted {@code authority} has limits that need a library that is missing. */
     static void requireCheckable(X509Certificate authority) throws CertificateException {
         if (has(authority, NAME_CONSTRAINTS) && !hasBouncyCastle()) {
-            throw new CertificateException(name(authority) + " has name constraints. To check them,"
-                    + " add the dependency org.bouncycastle:bcpkix-jdk18on; on the module path,"
-                    + " also add \"requires org.bouncycastle.pkix\"");
+            throw needsBouncyCastle(authority);
         }
+    }
+
+    private static CertificateException needsBouncyCastle(X509Certificate authority) {
+        return new CertificateException(name(authority) + " has name constraints. To check them,"
+                + " add the dependency org.bouncycastle:bcpkix-jdk18on; on the module path,"
+                + " also add \"requires org.bouncycastle.pkix\"");
     }
 
     private static boolean has(X509Certificate certificate, String extension) {

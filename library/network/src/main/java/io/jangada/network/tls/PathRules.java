@@ -28,6 +28,7 @@ import java.util.Set;
 record PathRules(TrustedPaths.Role role, Instant now) {
     /** The first certificate version that tells whether a certificate belongs to an authority. */
     private static final int WITH_EXTENSIONS = 3;
+    private static final String KEY_USAGE = "2.5.29.15";
     /** The position of keyCertSign in the bits of a key usage. */
     private static final int SIGNS_CERTIFICATES = 5;
 
@@ -69,7 +70,11 @@ record PathRules(TrustedPaths.Role role, Instant now) {
         boolean[] usage = issuer.getKeyUsage();
         boolean isAuthority = issuer.getBasicConstraints() >= 0
                 || (isTrusted && issuer.getVersion() < WITH_EXTENSIONS);
-        if (!isAuthority || (usage != null && !usage[SIGNS_CERTIFICATES])) {
+        // The JDK also returns null for a malformed extension.
+        boolean maySign = usage == null
+                ? issuer.getExtensionValue(KEY_USAGE) == null
+                : usage[SIGNS_CERTIFICATES];
+        if (!isAuthority || !maySign) {
             throw new CertificateException(name(issuer)
                     + " may not sign certificates, according to its basic constraints or its key usage");
         }

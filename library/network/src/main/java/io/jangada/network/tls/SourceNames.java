@@ -29,11 +29,10 @@ final class SourceNames {
     /** Checks {@code certificate} against {@code address}; {@code reverse} returns all names of an address. */
     static void check(X509Certificate certificate, String address,
             Function<InetAddress, List<String>> reverse) throws CertificateException {
-        List<String> hosts = CertificateNames.hosts(certificate);
-        boolean namesAny = !hosts.isEmpty() || CertificateNames.hasAddresses(certificate);
-        if (!namesAny || CertificateNames.isFor(address, certificate)
-                || hosts.stream().anyMatch(host -> leadsTo(host, address))
-                || leadsBack(address, hosts, reverse)) {
+        AlternativeNames names = AlternativeNames.of(certificate);
+        if (names.isEmpty() || names.include(address)
+                || names.hosts().stream().anyMatch(host -> leadsTo(host, address))
+                || leadsBack(address, names.hosts(), reverse)) {
             return;
         }
         throw new CertificateException("the certificate of " + certificate.getSubjectX500Principal()
@@ -41,7 +40,7 @@ final class SourceNames {
     }
 
     private static boolean leadsTo(String host, String address) {
-        if (host.contains("*")) {
+        if (host.isEmpty() || host.contains("*")) { // The JDK resolves the empty name to the loopback address.
             return false;
         }
         try {

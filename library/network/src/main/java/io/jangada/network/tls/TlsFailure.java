@@ -81,6 +81,11 @@ public final class TlsFailure {
         if (told.contains(UNREADABLE_ALERT)) {
             return ABORTED;
         }
+        if (told.contains("exceeds the maximum allowed")) {
+            return "the other end's certificate chain or list of CAs is too long for this JVM. Shorten it, or raise the system"
+                    + " properties jdk.tls.maxCertificateChainLength and jdk.tls.maxHandshakeMessageSize: "
+                    + told;
+        }
         return refusal(told).orElse("TLS failed: " + told);
     }
 
@@ -91,7 +96,7 @@ public final class TlsFailure {
     }
 
     /** Whether the JDK has refused to read a certificate only because it has no subject, or its issuer has none. */
-    static boolean isAboutEmptyName(Throwable cause) {
+    private static boolean isAboutEmptyName(Throwable cause) {
         String told = String.valueOf(last(cause).getMessage());
         return told.contains("Empty issuer DN") || told.contains("subject field is empty");
     }

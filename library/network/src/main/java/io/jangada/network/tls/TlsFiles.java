@@ -26,19 +26,31 @@ final class TlsFiles {
     private TlsFiles() {}
 
     /**
-     * The certificates in {@code file}, in their order; at least one. Other content of the file is
-     * ignored.
+     * The chain in {@code file}, in its order; at least one certificate. It skips a certificate that the JDK cannot read, unless the chain
+     * needs it. Other content of the file is ignored.
      */
     static List<X509Certificate> certificates(Path file) throws TlsFileException {
         Parsed parsed = parse(file);
-        if (!parsed.unnamed().isEmpty()) {
-            throw parsed.unnamed().getFirst();
+        for (Unreadable one : parsed.unreadable()) {
+            if (one.isFirst() || parsed.certificates().stream().anyMatch(one.subject()::isIssuerOf)) {
+                throw one.error();
+            }
         }
-        return parsed.certificates();
+        return parsed.skippingUnreadable();
     }
 
-    /** @param unnamed one error for each certificate that the JDK cannot read, because it or its issuer has no subject */
-    private record Parsed(List<X509Certificate> certificates, List<TlsFileException> unnamed) {}
+    private record Parsed(List<X509Certificate> certificates, List<Unreadable> unreadable) {
+        List<X509Certificate> skippingUnreadable() {
+            for (Unreadable one : unreadable) {
+                LOG.log(System.Logger.Level.ERROR,
+                        "a part of a file for TLS is ignored: " + one.error().getMessage());
+            }
+            return certificates;
+        }
+    }
+
+    /** A block that has the structure of a certificate, but that the JDK refuses to read. Go reads many of these. */
+    private record Unreadable(Subject subject, boolean isFirst, TlsFileException error) {}
 
     private static Parsed parse(Path file) throws TlsFileException {
         PemFile content = read(file);
@@ -49,12 +61,12 @@ final class TlsFiles {
             throw new TlsFileException(file, "not a certificate: " + TlsFailure.explained(e), e);
         }
         if (parsed.certificates().isEmpty()) {
-            throw parsed.unnamed().isEmpty()
+            throw parsed.unreadable().isEmpty()
                     ? new TlsFileException(file, "the file contains no certificate")
-                    : parsed.unnamed().getFirst();
+                    : parsed.unreadable().getFirst().error();
         }
         logUnread(file, content.apparentCount("CERTIFICATE|PKCS7"),
-                parsed.certificates().size() + parsed.unnamed().size(), PemBlock.CERTIFICATE);
+                parsed.certificates().size() + parsed.unreadable().size(), PemBlock.CERTIFICATE);
         return parsed;
     }
 
@@ -69,14 +81,11 @@ final class TlsFiles {
     }
 
     /**
-     * Like {@link #certificates}, but refuses an authority with limits that this process cannot check. It skips an authority without a
-     * subject, so that the others in a bundle stay usable.
+     * The authorities in {@code file}; at least one. It skips those that the JDK cannot read, so that the others in a bundle stay usable. It
+     * refuses an authority with limits that this process cannot check.
      */
     static List<X509Certificate> authorities(Path file) throws TlsFileException {
-        Parsed parsed = parse(file);
-        parsed.unnamed().forEach(skipped -> LOG.log(System.Logger.Level.ERROR,
-                () -> "a part of a file for TLS is ignored: " + skipped.getMessage()));
-        List<X509Certificate> authorities = parsed.certificates();
+        List<X509Certificate> authorities = parse(file).skippingUnreadable();
         try {
             for (X509Certificate one : authorities) {
                 AuthorityLimits.requireCheckable(one);
@@ -117,23 +126,23 @@ final class TlsFiles {
                 List.of());
     }
 
-    private static Parsed parsePem(Path file, PemFile content)
-            throws IOException, CertificateException {
+    private static Parsed parsePem(Path file, PemFile content) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
-        List<TlsFileException> unnamed = new ArrayList<>();
+        List<Unreadable> unreadable = new ArrayList<>();
         for (PemBlock block : content.blocks()) {
             try {
                 if (block.type().equals(PemBlock.CERTIFICATE)) {
                     certificates.add(certificate(block.content()));
                 }
             } catch (CertificateException e) {
-                if (!TlsFailure.isAboutEmptyName(e)) {
-                    throw e;
-                }
-                unnamed.add(new TlsFileException(file, TlsFailure.explained(e), e));
+                // A corrupt block has no subject, and fails the whole file, as in etcd.
+                unreadable.add(new Unreadable(Subject.of(block.content()), certificates.isEmpty(),
+                        new TlsFileException(file, "the JDK cannot read certificate "
+                                + (certificates.size() + unreadable.size() + 1) + ": "
+                                + TlsFailure.explained(e), e)));
             }
         }
-        return new Parsed(List.copyOf(certificates), unnamed);
+        return new Parsed(List.copyOf(certificates), unreadable);
     }
 
     static X509Certificate certificate(byte[] der) throws CertificateException {

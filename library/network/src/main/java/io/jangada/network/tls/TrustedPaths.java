@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and the key usage of the first certificate, and accepts a trusted certificate without a path. Immutable; for any thread.
  */
 final class TrustedPaths {
+    private static final String EXTENDED_KEY_USAGE = "2.5.29.37";
     private static final String ANY_USE = "2.5.29.37.0";
     /** The intermediates to try for one certificate. An attacker may send many with the same names (Go: maxChainSignatureChecks). */
     private static final int LOOKS_MAX = 100;
@@ -58,7 +59,10 @@ final class TrustedPaths {
         private boolean isAllowed(X509Certificate certificate) {
             try {
                 List<String> uses = certificate.getExtendedKeyUsage();
-                return uses == null || uses.contains(use) || uses.contains(ANY_USE);
+                // The JDK also returns null for a malformed extension.
+                return uses == null
+                        ? certificate.getExtensionValue(EXTENDED_KEY_USAGE) == null
+                        : uses.contains(use) || uses.contains(ANY_USE);
             } catch (CertificateParsingException _) {
                 return false;
             }

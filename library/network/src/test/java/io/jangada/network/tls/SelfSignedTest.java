@@ -38,7 +38,7 @@ class SelfSignedTest {
         assertThat(Files.readAllBytes(made.certificateFile())).isEqualTo(before);
         assertThat(made.trust()).isEqualTo(new PeerTrust.Anyone());
         X509Certificate certificate = TlsFiles.certificates(made.certificateFile()).get(0);
-        assertThat(HOSTS).allMatch(host -> CertificateNames.isFor(host, certificate));
+        assertThat(HOSTS).allMatch(AlternativeNames.of(certificate)::include);
     }
 
     /** Certificates encode times after 2049 in another format. */

@@ -4,11 +4,13 @@ package io.jangada.network.pem.internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * Writes and takes apart values in DER (X.690, 8.1), as far as keys and a self-signed certificate
- * need it. The JDK parses and checks every result. A library for this would be twice as large as
+ * Writes and takes apart values in DER (X.690, 8.1), as far as keys, the names in certificates and a self-signed certificate
+ * need it. A library for this would be twice as large as
  * all other dependencies of an embedding program. Pure functions.
  */
 public final class Der {
@@ -55,39 +57,81 @@ public final class Der {
         return value(INTEGER, number.toByteArray());
     }
 
-    /** The contents of the {@code nth} value with {@code tag} in {@code sequence}, counted from 0. */
-    static byte[] field(byte[] sequence, int tag, int nth) throws IOException {
-        int seen = 0;
-        for (int at = Span.of(sequence, 0).from(); at < sequence.length;) {
-            Span contents = Span.of(sequence, at);
-            if (Byte.toUnsignedInt(sequence[at]) == tag && seen++ == nth) {
-                return Arrays.copyOfRange(sequence, contents.from(), contents.to());
-            }
-            at = contents.to();
-        }
-        throw new IOException("malformed key: a required DER field is missing");
+    /** The value at the start of {@code der}, which the caller must not change afterwards. */
+    public static Value parse(byte[] der) throws IOException {
+        return new Value(der, 0, der.length);
     }
 
-    /** Where the contents of a value are. */
-    private record Span(int from, int to) {
-        static Span of(byte[] der, int at) throws IOException {
-            int from = at + 2;
-            require(from <= der.length);
-            int length = Byte.toUnsignedInt(der[at + 1]);
+    /** The contents of the {@code nth} value with {@code tag} in {@code sequence}, counted from 0. */
+    static byte[] field(byte[] sequence, int tag, int nth) throws IOException {
+        return parse(sequence).fields().stream().filter(field -> field.tag() == tag).skip(nth)
+                .findFirst().orElseThrow(Der::missing).contents();
+    }
+
+    private static IOException missing() {
+        return new IOException("a required DER field is missing");
+    }
+
+    /** An encoded value. Immutable. */
+    public static final class Value {
+        /** These bits of a tag say that the tag's number follows in further bytes. */
+        private static final int LONG_TAG = 0x1f;
+
+        private final byte[] der;
+        private final int start;
+        private final int contentsStart;
+        private final int end;
+
+        private Value(byte[] der, int start, int limit) throws IOException {
+            int from = start + 2;
+            require(from <= limit && (der[start] & LONG_TAG) != LONG_TAG);
+            int length = Byte.toUnsignedInt(der[start + 1]);
             if (length >= LONG_FORM) {
                 int count = length - LONG_FORM;
-                require(count <= LENGTH_BYTES_MAX && from + count <= der.length);
+                require(count > 0 && count <= LENGTH_BYTES_MAX && from + count <= limit);
                 length = new BigInteger(1, der, from, count).intValue();
                 from += count;
             }
-            require(from + length <= der.length);
-            return new Span(from, from + length);
+            require(from + length <= limit);
+            this.der = der;
+            this.start = start;
+            this.contentsStart = from;
+            this.end = from + length;
         }
 
-        private static void require(boolean fits) throws IOException {
-            if (!fits) {
-                throw new IOException("malformed key: a DER field is truncated");
+        private static void require(boolean isValid) throws IOException {
+            if (!isValid) {
+                throw new IOException("a DER field is truncated or malformed");
             }
+        }
+
+        /** The first byte, from 0 to 255. */
+        public int tag() {
+            return Byte.toUnsignedInt(der[start]);
+        }
+
+        /** The bytes after the tag and the length. */
+        public byte[] contents() {
+            return Arrays.copyOfRange(der, contentsStart, end);
+        }
+
+        /** All bytes, with the tag and the length. */
+        public byte[] encoded() {
+            return Arrays.copyOfRange(der, start, end);
+        }
+
+        /** The values in the contents, in their order. */
+        public List<Value> fields() throws IOException {
+            List<Value> fields = new ArrayList<>();
+            for (int at = contentsStart; at < end; at = fields.getLast().end) {
+                fields.add(new Value(der, at, end));
+            }
+            return fields;
+        }
+
+        /** One of the {@link #fields}, counted from 0. */
+        public Value field(int nth) throws IOException {
+            return fields().stream().skip(nth).findFirst().orElseThrow(Der::missing);
         }
     }
 }
