@@ -57,7 +57,9 @@ final class Failures {
                             + " bin directory to the PATH"
                     : unknown(first, command) + help;
         }
+        // If a flag lacks its value, the parser repeats the next flag, whose value may be a password.
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("bad arguments")
+                .replaceFirst("( but found '-[^=']*)=.*", "$1'")
                 + help;
     }
 
@@ -67,7 +69,7 @@ final class Failures {
             return "unknown flag: " + argument.split("=", 2)[0];
         }
         if (argument.startsWith("-") && argument.length() > 1) {
-            return "unknown shorthand flag: " + argument;
+            return "unknown shorthand flag: " + argument.split("=", 2)[0];
         }
         return command.subcommands().isEmpty()
                 ? "unexpected argument " + GoText.quoted(argument)

@@ -129,6 +129,8 @@ class MainTest {
         "--endpoints=a nothing        | jangada: unknown command \"nothing\" for \"jangada\" (see: jangada --help)",
         "--endpoints a member nothing | Error: unknown command \"nothing\" for \"jangada member\" (see: jangada member --help)",
         "get k --nothing=1            | Error: unknown flag: --nothing (see: jangada get --help)",
+        "get k -user=root:pw          | Error: unknown shorthand flag: -user (see: jangada get --help)",
+        "get k --user --password=pw   | Error: Expected parameter for option '--user' but found '--password' (see: jangada get --help)",
         "get k -x                     | Error: unknown shorthand flag: -x (see: jangada get --help)",
         "defrag k                     | Error: unexpected argument \"k\" (see: jangada defrag --help)",
         "help nothing                 | jangada: unknown command \"nothing\" for \"jangada\" (see: jangada --help)",

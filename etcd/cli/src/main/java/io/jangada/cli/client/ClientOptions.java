@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.cli.log.Logging;
 import io.jangada.cli.print.Format;
 import io.jangada.cli.print.Printer;
+import io.jangada.cli.print.Secrets;
 import io.jangada.cli.print.StandardError;
 import io.jangada.toolclient.connection.ClientTls;
 import io.jangada.toolclient.connection.Connecting;
@@ -119,7 +120,7 @@ public final class ClientOptions {
 
     private int run(Work work, HttpsProxy proxy) throws IOException, InterruptedException {
         if (debug) {
-            Logging.showEverything();
+            Logging.showConnections();
         }
         var printer = printer(System.out);
         try (EtcdClient etcd = connect(proxy)) {
@@ -157,7 +158,8 @@ public final class ClientOptions {
     }
 
     List<String> endpoints() {
-        return endpoints.stream().map(String::strip).filter(one -> !one.isEmpty()).distinct()
+        // Output repeats the endpoints, and no connection uses a password in them.
+        return endpoints.stream().map(String::strip).map(Secrets::hidden).filter(one -> !one.isEmpty()).distinct()
                 .toList();
     }
 

@@ -2,6 +2,7 @@
 package io.jangada.cli.log;
 
 import io.jangada.toolclient.output.TerminalText;
+import java.util.List;
 import java.util.Map;
 
 /** Writes objects of JSON on one line. Pure functions. */
@@ -22,11 +23,21 @@ final class JsonText {
             isFirst = false;
             text(out, field.getKey());
             out.append(':').append(gap);
-            if (field.getValue() instanceof String text) {
-                text(out, text);
-            } else {
-                out.append(field.getValue());
+            value(out, field.getValue(), gap);
+        }
+    }
+
+    private static void value(StringBuilder out, Object value, String gap) {
+        if (value instanceof String text) {
+            text(out, text);
+        } else if (value instanceof List<?> items) {
+            out.append('[');
+            for (int i = 0; i < items.size(); i++) {
+                value(i == 0 ? out : out.append(',').append(gap), items.get(i), gap);
             }
+            out.append(']');
+        } else {
+            out.append(value);
         }
     }
 

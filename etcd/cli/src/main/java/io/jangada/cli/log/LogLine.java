@@ -4,6 +4,7 @@ package io.jangada.cli.log;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.jangada.cli.print.Secrets;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.server.internal.text.ScriptMessages;
 import java.nio.file.AccessDeniedException;
@@ -24,7 +25,7 @@ import org.slf4j.event.KeyValuePair;
  * contains {@code name={}}, that becomes a field. If a message is already formatted, as by the JDK's logger, the {@code name=value} pairs
  * at its end become fields. Immutable.
  *
- * @param fields by name: texts, numbers and booleans
+ * @param fields by name: texts, numbers, booleans, and lists of texts for arrays
  */
 record LogLine(String level, String time, String caller, String message,
         Map<String, Object> fields) {
@@ -53,9 +54,14 @@ record LogLine(String level, String time, String caller, String message,
         if (thrown != null) {
             fields.putIfAbsent("error", error(thrown));
         }
+        for (Map.Entry<String, Object> field : fields.entrySet()) {
+            if (field.getValue() instanceof String text) {
+                field.setValue(Secrets.hidden(text));
+            }
+        }
         return new LogLine(level(event),
                 TIME.format(Instant.ofEpochMilli(event.getTimeStamp())),
-                caller(event.getLoggerName()), message, fields);
+                caller(event.getLoggerName()), Secrets.hidden(message), fields);
     }
 
     static boolean isFatal(ILoggingEvent event) {
@@ -119,6 +125,9 @@ record LogLine(String level, String time, String caller, String message,
     }
 
     private static Object value(Object argument) {
+        if (argument instanceof String[] texts) {
+            return List.of(texts);
+        }
         return argument instanceof Number || argument instanceof Boolean
                 ? argument
                 : String.valueOf(argument);

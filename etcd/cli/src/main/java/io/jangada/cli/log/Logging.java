@@ -82,13 +82,17 @@ public final class Logging {
         configure(level, format, outputs, path -> rotated(path, rotation));
     }
 
-    /** Sends all log lines to standard error, including those of libraries. */
-    public static void showEverything() {
+    /** Sends a command's debug lines to standard error, with gRPC's lines about its connections. These have no headers or messages. */
+    public static void showConnections() {
         configure("debug", "console");
-        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        for (String library : List.of("io.grpc", "io.netty")) {
-            context.getLogger(library).setLevel(Level.DEBUG);
-        }
+        Connections.LOGGER.setLevel(java.util.logging.Level.FINEST);
+        ((Logger) LoggerFactory.getLogger(Connections.LOGGER.getName())).setLevel(Level.TRACE);
+    }
+
+    /** The JDK forgets the level of a logger that nothing refers to. */
+    private static final class Connections {
+        static final java.util.logging.Logger LOGGER = java.util.logging.Logger
+                .getLogger("io.grpc.ChannelLogger");
     }
 
     /** Waits until the outputs have taken all lines so far, but at most for {@code max}. */
@@ -127,7 +131,10 @@ public final class Logging {
         Logger root = root();
         // Logback's own reset would set the level DEBUG for a moment, and other threads would log at that level.
         root.detachAndStopAllAppenders();
-        root.setLevel(threshold(level));
+        Level own = threshold(level);
+        context.getLogger("io.jangada").setLevel(own);
+        // Libraries log what they send at the level DEBUG: Netty has passwords and tokens there, and the AWS SDK has credentials.
+        root.setLevel(own == Level.DEBUG ? Level.INFO : own);
         // Operators do not need the libraries' lines below the level of a warning.
         context.getLogger("io.grpc").setLevel(Level.ERROR);
         context.getLogger("io.netty")

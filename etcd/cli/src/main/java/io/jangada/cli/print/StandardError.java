@@ -11,9 +11,9 @@ import java.io.UncheckedIOException;
 public final class StandardError {
     private StandardError() {}
 
-    /** Prints {@code text} as one {@linkplain TerminalText#line line}. */
+    /** Prints {@code text} as one {@linkplain TerminalText#line line}, without the passwords in URLs. */
     public static void say(String text) {
-        System.err.println(TerminalText.line(text));
+        System.err.println(TerminalText.line(Secrets.hidden(text)));
     }
 
     /** Reports that a command failed while it ran, with {@code prefix} before the message. Returns the exit code. */

@@ -84,6 +84,22 @@ class LoggingTest {
     }
 
     @Test
+    void debugLevelShowsNoSecrets() throws Exception {
+        Path log = folder.resolve("log");
+        Logging.configure("debug", "json", List.of(log.toString()));
+
+        for (String library : List.of("io.grpc.netty.NettyClientHandler",
+                "org.apache.hc.client5.http.wire", "software.amazon.awssdk.request")) {
+            LoggerFactory.getLogger(library).debug("sending a secret");
+        }
+        LoggerFactory.getLogger(LoggingTest.class).debug("dialing {} proxy={}",
+                "http://u:secret@a", "http://u:secret@b");
+
+        assertThat(Files.readAllLines(flushed(log))).singleElement().asString()
+                .endsWith("\"dialing http://u:***@a\",\"proxy\":\"http://u:***@b\"}");
+    }
+
+    @Test
     void aDeniedFileIsLoggedWithItsOwner() throws Exception {
         Path log = folder.resolve("log");
         Logging.configure("warn", "json", List.of(log.toString()));
