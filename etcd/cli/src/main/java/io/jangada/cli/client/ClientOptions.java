@@ -159,7 +159,8 @@ public final class ClientOptions {
 
     List<String> endpoints() {
         // Output repeats the endpoints, and no connection uses a password in them.
-        return endpoints.stream().map(String::strip).map(Secrets::hidden).filter(one -> !one.isEmpty()).distinct()
+        return endpoints.stream().map(String::strip).map(Secrets::hidden)
+                .filter(one -> !one.isEmpty()).distinct()
                 .toList();
     }
 

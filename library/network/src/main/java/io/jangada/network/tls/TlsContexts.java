@@ -164,7 +164,8 @@ public final class TlsContexts {
         if (isNamed && channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress() != null) {
             return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc(),
-                    from.getAddress().getHostAddress(), from.getPort()), channel, named, longMessages);
+                    from.getAddress().getHostAddress(), from.getPort()), channel, named,
+                    longMessages);
         }
         return BackgroundHandshake.of(now.acceptor().newEngine(channel.alloc()), channel,
                 computing, longMessages);

@@ -32,7 +32,8 @@ final class TlsFiles {
     static List<X509Certificate> certificates(Path file) throws TlsFileException {
         Parsed parsed = parse(file);
         for (Unreadable one : parsed.unreadable()) {
-            if (one.isFirst() || parsed.certificates().stream().anyMatch(one.subject()::isIssuerOf)) {
+            if (one.isFirst()
+                    || parsed.certificates().stream().anyMatch(one.subject()::isIssuerOf)) {
                 throw one.error();
             }
         }

@@ -262,7 +262,9 @@ public final class CallPermit implements Permit {
 
         private void decideFor(Caller known, Need needed, AuthState state) {
             EtcdError refusal = access.refusal(state, known, needed).orElse(null);
-            if (refusal == null) {
+            if (refusal == null && !hasWaited && needsCurrentToken(needed)) {
+                catchUp();
+            } else if (refusal == null) {
                 permitted(known, needed, state);
                 pass.run();
             } else if (needsCurrentState(refusal, needed)) {
@@ -270,6 +272,12 @@ public final class CallPermit implements Permit {
             } else {
                 refuse(refusal);
             }
+        }
+
+        /* Applying an entry checks only the role. So a lagging member would let a token that has ended give its holder a new password. */
+        private boolean needsCurrentToken(Need needed) {
+            return needed instanceof Need.Root && credential instanceof Credential.Token
+                    && method.is(ApiMethod.Trait.CURRENT);
         }
 
         /* A call without a user is refused at once, so that strangers cannot make the member wait. */
@@ -282,8 +290,12 @@ public final class CallPermit implements Permit {
         private void refuseUnlessBehind(EtcdError refusal) {
             if (hasWaited) {
                 refuse(refusal);
-                return;
+            } else {
+                catchUp();
             }
+        }
+
+        private void catchUp() {
             hasWaited = true;
             events.hold();
             barrier.await(() -> events.release(this::decide),

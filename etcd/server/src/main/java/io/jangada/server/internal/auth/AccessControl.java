@@ -106,7 +106,7 @@ public final class AccessControl {
     public Tokens.Named resolve(Credential credential, AuthState state) {
         return switch (credential) {
             case Credential.None _ -> new Tokens.Known(Caller.ANONYMOUS);
-            case Credential.Token(String text) -> tokens.resolve(text, state.revision());
+            case Credential.Token(String text) -> tokens.resolve(text, state);
             case Credential.CommonName(String user) ->
                 new Tokens.Known(new Caller(user, state.revision()));
         };

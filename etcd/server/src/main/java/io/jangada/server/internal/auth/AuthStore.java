@@ -22,12 +22,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The users and roles as a part of the state machine. They are stored with the other data, and so they are in snapshots.
  *
- * <p>Threads: the apply loop, except for {@link #state}, {@link #observe} and {@link #onChange}.
+ * <p>Threads: the apply loop, except for {@link #state}, {@link #observe}, {@link #logChanges} and {@link #onChange}.
  */
 public final class AuthStore {
     private static final byte FORMAT = 1;
@@ -47,6 +48,8 @@ public final class AuthStore {
     private @Nullable AuthState opened;
     /** The apply loop writes it before a batch becomes visible, so that nobody reads new data by old permissions. */
     private volatile AuthState published = AuthState.UNKNOWN;
+    /** Null in tools that apply a log offline. Written before the first entry, read by the apply loop. */
+    private volatile @Nullable Future<?> loggedStart;
 
     /** A store that permits nothing until it {@linkplain #recover recovers}. */
     public AuthStore() {}
@@ -59,6 +62,11 @@ public final class AuthStore {
     /** Adds an observer of log-ins and sessions. Any thread. */
     public void observe(AuthObserver observer) {
         observers.add(observer);
+    }
+
+    /** Logs each change from now on. Until the member is {@code ready}, a change counts as a replay. Any thread. */
+    public void logChanges(Future<?> ready) {
+        loggedStart = ready;
     }
 
     /** Adds a listener that the apply loop calls after {@link #state} has changed. Any thread. */
@@ -158,6 +166,7 @@ public final class AuthStore {
         return AuthCommands.apply(working, request).map(outcome -> switch (outcome) {
             case AuthOutcome.Refused refused -> refused;
             case AuthOutcome.Done done -> {
+                log(request, done.state(), effects);
                 write(batch, done.state());
                 change(done.state());
                 notifyObservers(request, index, effects);
@@ -167,6 +176,14 @@ public final class AuthStore {
                         : done;
             }
         });
+    }
+
+    private void log(InternalRaftRequest request, AuthState next, List<Runnable> effects) {
+        Future<?> start = loggedStart;
+        if (start != null && next != working) {
+            AuthLog log = new AuthLog(working, next, start.state() != Future.State.SUCCESS);
+            effects.add(() -> log.write(request));
+        }
     }
 
     /* Compares the two states, instead of relying on each command to name its changes: so no change is missed. */

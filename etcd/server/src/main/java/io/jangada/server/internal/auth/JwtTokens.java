@@ -39,10 +39,15 @@ import java.util.Optional;
 /**
  * etcd's JSON web tokens. The claims are {@code username}, {@code revision} (of the users and roles at the log-in) and {@code exp}. The
  * server stores no tokens. A token is valid until it expires. For requests with keys, it is also invalid after users or roles have changed.
- * Supports RSA (RS, PS), elliptic curves (ES, EdDSA) and HMAC (HS). Thread-safe.
+ *
+ * <p>Unlike etcd's, a token also has a digest of the user's salted password hash. So it ends when the password changes or the user is
+ * deleted, and the replicated state needs no record of when that happened. etcd and older members ignore that claim.
+ *
+ * <p>Supports RSA (RS, PS), elliptic curves (ES, EdDSA) and HMAC (HS). Thread-safe.
  */
 public final class JwtTokens implements Tokens {
     private static final String FLAG = "--auth-token: ";
+    private static final String PASSWORD_ID = "password_id";
     /**
      * Shorter secrets are padded to this length. It does not exceed the block size of any of the hash functions, and suffices for HS512 in
      * the library.
@@ -167,7 +172,7 @@ public final class JwtTokens implements Tokens {
     }
 
     private void checkPair() throws ConfigException, JOSEException {
-        Optional<String> own = sign("", 1);
+        Optional<String> own = sign("", AuthState.NEW);
         if (own.isPresent() && claims(own.get()).isEmpty()) {
             throw new ConfigException(
                     FLAG + "pub-key and priv-key are not a pair: use the public key that matches"
@@ -178,11 +183,11 @@ public final class JwtTokens implements Tokens {
     /**
      * A token for {@code user}; empty if this member has no key to sign with.
      *
-     * @param authRevision the revision at which the password was checked
+     * @param state the users and roles by which the password was checked
      */
-    public Optional<String> give(String user, long authRevision) {
+    public Optional<String> give(String user, AuthState state) {
         try {
-            return sign(user, authRevision);
+            return sign(user, state);
         } catch (JOSEException broken) {
             throw new IllegalStateException(
                     "failed to sign a JWT with the priv-key of --auth-token, although the"
@@ -191,29 +196,52 @@ public final class JwtTokens implements Tokens {
         }
     }
 
-    private Optional<String> sign(String user, long authRevision) throws JOSEException {
+    private Optional<String> sign(String user, AuthState state) throws JOSEException {
         if (keys.signer.isEmpty()) {
             return Optional.empty();
         }
         Instant expires = clock.instant().plus(ttl);
         SignedJWT token = new SignedJWT(new JWSHeader(algorithm),
-                new JWTClaimsSet.Builder().claim("username", user).claim("revision", authRevision)
+                new JWTClaimsSet.Builder().claim("username", user)
+                        .claim("revision", state.revision())
+                        .claim(PASSWORD_ID, passwordId(user, state))
                         .expirationTime(Date.from(expires)).build());
         token.sign(keys.signer.get());
         return Optional.of(token.serialize());
     }
 
     @Override
-    public Named resolve(String token, long authRevision) {
+    public Named resolve(String token, AuthState state) {
         return claims(token).<Named>map(claims -> {
             Object user = claims.getClaim("username");
             Object revision = claims.getClaim("revision");
             // A negative revision would stand for a member itself.
             return user instanceof String name && revision instanceof Number number
                     && number.longValue() >= 0
-                            ? new Known(new Caller(name, number.longValue()))
+                            ? checked(new Caller(name, number.longValue()), claims, state)
                             : new Unknown();
         }).orElseGet(Unknown::new);
+    }
+
+    private static Named checked(Caller caller, JWTClaimsSet claims, AuthState state) {
+        Object issuedFor = claims.getClaim(PASSWORD_ID);
+        if (issuedFor == null) {
+            // Another issuer's token does not show whether the password has changed since. That is too little proof for the role root.
+            return caller.authRevision() < state.revision()
+                    && state.hasRole(caller.user(), AuthState.ROOT)
+                            ? new Unknown()
+                            : new Known(caller);
+        }
+        if (issuedFor.equals(passwordId(caller.user(), state))) {
+            return new Known(caller);
+        }
+        return caller.authRevision() > state.revision() ? new Later() : new Unknown();
+    }
+
+    /* The hash has a random salt, so its digest does not help to guess the password. */
+    private static String passwordId(String user, AuthState state) {
+        return state.user(user)
+                .map(known -> SimpleTokens.digest(known.getPassword().toStringUtf8())).orElse("");
     }
 
     private Optional<JWTClaimsSet> claims(String token) {

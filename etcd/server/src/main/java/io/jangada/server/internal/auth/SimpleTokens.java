@@ -66,7 +66,7 @@ public final class SimpleTokens implements Tokens, AuthObserver {
     }
 
     @Override
-    public Named resolve(String token, long authRevision) {
+    public Named resolve(String token, AuthState state) {
         int dot = token.indexOf('.');
         if (dot <= 0 || dot != token.lastIndexOf('.')) {
             return new Unknown();
@@ -76,7 +76,7 @@ public final class SimpleTokens implements Tokens, AuthObserver {
         long applied = appliedIndex.getAsLong();
         Optional<String> user = table.use(digest(token.substring(0, dot)), index);
         if (user.isPresent()) {
-            return new Known(new Caller(user.get(), authRevision));
+            return new Known(new Caller(user.get(), state.revision()));
         }
         return index > applied ? new Later() : new Unknown();
     }

@@ -15,13 +15,13 @@ public sealed interface Tokens permits SimpleTokens, JwtTokens {
     /** The token is invalid: invented, expired, or its session has ended. */
     record Unknown() implements Named {}
 
-    /** The token may be valid, but this member has not yet applied the entry that created it. */
+    /** The token may be valid, but this member has not yet applied the entry that created it, or that set its password. */
     record Later() implements Named {}
 
     /**
      * Looks up {@code token}.
      *
-     * @param authRevision the current revision of users and roles
+     * @param state the current users and roles
      */
-    Named resolve(String token, long authRevision);
+    Named resolve(String token, AuthState state);
 }

@@ -55,6 +55,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
             AppliedEffects effects) throws StartException, IOException {
         ServerThreads threads = shared.threads();
         DataDirectory.Identity identity = data.identity();
+        shared.auth().logChanges(shared.ending().ready());
         Applier applier = new Applier(data.store(), identity.members(), effects, shared.auth(),
                 shared.platform().tuning().stateVersion());
         RaftNode<ApplyResult> node = data.startGroup(new TimedMachine<>(applier, threads.clock(),

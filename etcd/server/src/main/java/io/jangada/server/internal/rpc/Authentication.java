@@ -74,7 +74,7 @@ public final class Authentication {
                 request.getPassword(), hash,
                 isRight -> {
                     if (isRight) {
-                        give(call, request.getName(), state.revision(),
+                        give(call, request.getName(), state,
                                 new Reply(request, call, out, attempts));
                     } else {
                         refuse(request, out, EtcdError.AUTH_FAILED);
@@ -92,13 +92,13 @@ public final class Authentication {
         out.onError(error.exception());
     }
 
-    private void give(RequestContext call, String user, long checkedRevision, Reply reply) {
+    private void give(RequestContext call, String user, AuthState checkedBy, Reply reply) {
         switch (tokens) {
-            case JwtTokens jwt -> jwt.give(user, checkedRevision).ifPresentOrElse(
+            case JwtTokens jwt -> jwt.give(user, checkedBy).ifPresentOrElse(
                     token -> reply.given(token, member.store().revision()),
                     () -> reply.failed(EtcdError.VERIFY_ONLY_KEY));
             case SimpleTokens simple ->
-                propose(call, user, checkedRevision, simple.letters(), reply);
+                propose(call, user, checkedBy.revision(), simple.letters(), reply);
         }
     }
 

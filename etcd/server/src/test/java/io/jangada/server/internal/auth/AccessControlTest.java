@@ -101,6 +101,19 @@ final class AccessControlTest {
     }
 
     @Test
+    void laggingMemberLetsNoEndedTokenChangeUsers() {
+        var change = AuthUserChangePasswordRequest.newBuilder().setName("root").build();
+        FakeCall<Message, Message> call = fixture.call(AuthGrpc.getUserChangePasswordMethod(),
+                change, AccessFixture.headers(fixture.token("root")));
+
+        fixture.apply(InternalRaftRequest.newBuilder().setAuthUserChangePassword(change));
+        fixture.waiting.forEach(Runnable::run);
+
+        assertThat(call.received).isEmpty();
+        assertThat(call.closedWith).isEqualTo(EtcdError.INVALID_AUTH_TOKEN.status());
+    }
+
+    @Test
     void serviceReceivesTheCaller() {
         FakeCall<Message, Message> call = fixture.call(KVGrpc.getPutMethod(), WRITE, asUser());
         assertThat(call.callers)

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -143,6 +144,11 @@ final class AccessFixture implements AutoCloseable, Barrier {
         String letters = tokens.letters();
         tokens.authenticated(user, SimpleTokens.digest(letters), index);
         return letters + "." + index;
+    }
+
+    /** A state without users at {@code revision}. */
+    static AuthState at(long revision) {
+        return new AuthState(true, revision, new TreeMap<>(), new TreeMap<>());
     }
 
     static Metadata headers(String token) {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.auth;
 
+import static io.jangada.server.internal.auth.AccessFixture.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.jangada.api.auth.User;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.internal.call.Caller;
@@ -56,12 +58,12 @@ final class JwtTokensTest {
             case "HS" -> open(method, Optional.empty(), Optional.of(secret()));
             default -> open(method, pair("RSA"));
         };
-        String token = tokens.give("u", 7).orElseThrow();
-        assertThat(tokens.resolve(token, 9)).isEqualTo(known("u", 7));
+        String token = tokens.give("u", at(7)).orElseThrow();
+        assertThat(tokens.resolve(token, at(9))).isEqualTo(known("u", 7));
         now = now.plus(TTL).minusSeconds(1);
-        assertThat(tokens.resolve(token, 9)).isEqualTo(known("u", 7));
+        assertThat(tokens.resolve(token, at(9))).isEqualTo(known("u", 7));
         now = now.plusSeconds(1);
-        assertThat(tokens.resolve(token, 9)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(token, at(9))).isEqualTo(new Tokens.Unknown());
     }
 
     @ParameterizedTest
@@ -69,7 +71,8 @@ final class JwtTokensTest {
     void privateKeyAloneIsEnough(String method, String algorithm) throws Exception {
         Path key = write("PRIVATE KEY", pair(algorithm).getPrivate());
         JwtTokens tokens = open(method, Optional.empty(), Optional.of(key));
-        assertThat(tokens.resolve(tokens.give("u", 7).orElseThrow(), 9)).isEqualTo(known("u", 7));
+        assertThat(tokens.resolve(tokens.give("u", at(7)).orElseThrow(), at(9)))
+                .isEqualTo(known("u", 7));
     }
 
     @Test
@@ -77,15 +80,16 @@ final class JwtTokensTest {
         KeyPair pair = pair("RSA");
         Path publicKey = write("PUBLIC KEY", pair.getPublic());
         JwtTokens checks = open("RS256", Optional.of(publicKey), Optional.empty());
-        String token = open("RS256", pair).give("u", 7).orElseThrow();
-        assertThat(checks.give("u", 7)).isEmpty();
-        assertThat(checks.resolve(token, 9)).isEqualTo(known("u", 7));
+        String token = open("RS256", pair).give("u", at(7)).orElseThrow();
+        assertThat(checks.give("u", at(7))).isEmpty();
+        assertThat(checks.resolve(token, at(9))).isEqualTo(known("u", 7));
     }
 
     @Test
     void tokenSignedByAnotherKeyIsUnknown() throws Exception {
-        String other = open("RS256", pair("RSA")).give("u", 7).orElseThrow();
-        assertThat(open("RS256", pair("RSA")).resolve(other, 9)).isEqualTo(new Tokens.Unknown());
+        String other = open("RS256", pair("RSA")).give("u", at(7)).orElseThrow();
+        assertThat(open("RS256", pair("RSA")).resolve(other, at(9)))
+                .isEqualTo(new Tokens.Unknown());
     }
 
     @Test
@@ -94,11 +98,49 @@ final class JwtTokensTest {
         JwtTokens tokens = open("RS256", Optional.of(publicKey), Optional.empty());
         SignedJWT forged = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims(7));
         forged.sign(new MACSigner(Files.readAllBytes(publicKey)));
-        assertThat(tokens.resolve(forged.serialize(), 9)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(forged.serialize(), at(9))).isEqualTo(new Tokens.Unknown());
         String none = Base64.getUrlEncoder().withoutPadding()
                 .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8)) + "."
                 + claims(7).toPayload().toBase64URL() + ".";
-        assertThat(tokens.resolve(none, 9)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(none, at(9))).isEqualTo(new Tokens.Unknown());
+    }
+
+    @Test
+    void tokenEndsWithItsUsersPasswordButOutlivesOtherChanges() throws Exception {
+        JwtTokens tokens = open("HS256", Optional.empty(), Optional.of(secret()));
+        AuthState login = at(6).withUser("u", root("first hash"));
+        String token = tokens.give("u", login).orElseThrow();
+        AuthState deleted = login.withUser("u", null);
+
+        assertThat(tokens.resolve(token, login.withUser("other", root("its hash"))))
+                .isEqualTo(known("u", 7));
+        assertThat(List.of(login.withUser("u", root("second hash")), deleted,
+                deleted.withUser("u", root("second hash")),
+                at(6).withUser("u", root("hash after a restore"))))
+                .allMatch(state -> tokens.resolve(token, state) instanceof Tokens.Unknown);
+        assertThat(tokens.resolve(token, at(5).withUser("u", root("hash on a lagging member"))))
+                .isEqualTo(new Tokens.Later());
+    }
+
+    @Test
+    void tokenOfAnotherIssuerCountsAsRootOnlyUntilTheNextChange() throws Exception {
+        Path secret = secret();
+        JwtTokens tokens = open("HS256", Optional.empty(), Optional.of(secret));
+        SignedJWT etcds = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims(7));
+        etcds.sign(new MACSigner(Files.readAllBytes(secret)));
+        String token = etcds.serialize();
+
+        assertThat(tokens.resolve(token, at(6).withUser("u", root("hash"))))
+                .isEqualTo(known("u", 7));
+        assertThat(tokens.resolve(token, at(7).withUser("u", root("hash"))))
+                .isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(token, at(7).withUser("u", User.getDefaultInstance())))
+                .isEqualTo(known("u", 7));
+    }
+
+    private static User root(String hash) {
+        return User.newBuilder().setPassword(AccessFixture.utf8(hash)).addRoles(AuthState.ROOT)
+                .build();
     }
 
     @Test
@@ -107,13 +149,13 @@ final class JwtTokensTest {
         SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims(-1));
         token.sign(new MACSigner(Files.readAllBytes(secret)));
         assertThat(open("HS256", Optional.empty(), Optional.of(secret))
-                .resolve(token.serialize(), 9)).isEqualTo(new Tokens.Unknown());
+                .resolve(token.serialize(), at(9))).isEqualTo(new Tokens.Unknown());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "a.b.c", "abcdefgh.7"})
     void malformedTokenIsUnknown(String garbage) throws Exception {
-        assertThat(open("RS256", pair("RSA")).resolve(garbage, 9))
+        assertThat(open("RS256", pair("RSA")).resolve(garbage, at(9)))
                 .isEqualTo(new Tokens.Unknown());
     }
 
@@ -141,7 +183,7 @@ final class JwtTokensTest {
         for (String digits : List.of("256", "384", "512")) {
             Path file = Files.write(folder.resolve("secret"), secret);
             JwtTokens tokens = open("HS" + digits, Optional.empty(), Optional.of(file));
-            String token = tokens.give("u", 7).orElseThrow();
+            String token = tokens.give("u", at(7)).orElseThrow();
             int end = token.lastIndexOf('.');
             Mac mac = Mac.getInstance("HmacSHA" + digits);
             mac.init(new SecretKeySpec(secret, "HMAC"));
@@ -149,7 +191,7 @@ final class JwtTokensTest {
             assertThat(token.substring(end + 1)).isEqualTo(Base64.getUrlEncoder().withoutPadding()
                     .encodeToString(mac.doFinal(
                             token.substring(0, end).getBytes(StandardCharsets.US_ASCII))));
-            assertThat(tokens.resolve(token, 7)).isEqualTo(known("u", 7));
+            assertThat(tokens.resolve(token, at(7))).isEqualTo(known("u", 7));
         }
     }
 

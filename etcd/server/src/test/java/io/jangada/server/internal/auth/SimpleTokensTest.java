@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.auth;
 
+import static io.jangada.server.internal.auth.AccessFixture.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.internal.call.Caller;
@@ -22,8 +23,8 @@ final class SimpleTokensTest {
     @Test
     void tokenNamesItsUserAtThePresentRevision() {
         String token = give("u", 7);
-        assertThat(tokens.resolve(token, 5)).isEqualTo(known("u", 5));
-        assertThat(tokens.resolve(token, 6)).isEqualTo(known("u", 6));
+        assertThat(tokens.resolve(token, at(5))).isEqualTo(known("u", 5));
+        assertThat(tokens.resolve(token, at(6))).isEqualTo(known("u", 6));
     }
 
     @Test
@@ -31,31 +32,31 @@ final class SimpleTokensTest {
         String token = give("u", 7);
         for (int i = 0; i < 3; i++) {
             nowNanos += TTL_NANOS - 1;
-            assertThat(tokens.resolve(token, 1)).isEqualTo(known("u", 1));
+            assertThat(tokens.resolve(token, at(1))).isEqualTo(known("u", 1));
         }
         nowNanos += TTL_NANOS;
-        assertThat(tokens.resolve(token, 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(token, at(1))).isEqualTo(new Tokens.Unknown());
     }
 
     @Test
     void tokenMayBelongToAnEntryThatIsNotYetApplied() {
         String letters = tokens.letters();
-        assertThat(tokens.resolve(letters + ".8", 1)).isEqualTo(new Tokens.Later());
+        assertThat(tokens.resolve(letters + ".8", at(1))).isEqualTo(new Tokens.Later());
         applied = 8;
-        assertThat(tokens.resolve(letters + ".8", 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(letters + ".8", at(1))).isEqualTo(new Tokens.Unknown());
     }
 
     @Test
     void tokenIsValidOnlyWithItsOwnIndex() {
         String letters = give("u", 7).split("\\.", -1)[0];
-        assertThat(tokens.resolve(letters + ".6", 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(letters + ".6", at(1))).isEqualTo(new Tokens.Unknown());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "x", ".7", "x.", "x.y", "x.-9", "x.7.7",
         "x.99999999999999999999"})
     void malformedTokenIsUnknown(String garbage) {
-        assertThat(tokens.resolve(garbage, 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(garbage, at(1))).isEqualTo(new Tokens.Unknown());
     }
 
     @Test
@@ -63,10 +64,10 @@ final class SimpleTokensTest {
         String ends = give("u", 7);
         String stays = give("v", 7);
         tokens.sessionsEnded("u");
-        assertThat(tokens.resolve(ends, 1)).isEqualTo(new Tokens.Unknown());
-        assertThat(tokens.resolve(stays, 1)).isEqualTo(known("v", 1));
+        assertThat(tokens.resolve(ends, at(1))).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(stays, at(1))).isEqualTo(known("v", 1));
         tokens.allSessionsEnded();
-        assertThat(tokens.resolve(stays, 1)).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(stays, at(1))).isEqualTo(new Tokens.Unknown());
     }
 
     @Test
@@ -76,17 +77,17 @@ final class SimpleTokensTest {
         String used = give("flood", 7);
         String unused = give("flood", 7);
         flood(SimpleTokens.TOKENS_MAX - 3);
-        assertThat(tokens.resolve(used, 1)).isEqualTo(known("flood", 1));
+        assertThat(tokens.resolve(used, at(1))).isEqualTo(known("flood", 1));
 
         String last = give("flood", 7);
         String second = give("quiet", 7);
 
         assertThat(tokens.count()).isEqualTo(SimpleTokens.TOKENS_MAX);
-        assertThat(tokens.resolve(quiet, 1)).isEqualTo(known("quiet", 1));
-        assertThat(tokens.resolve(second, 1)).isEqualTo(known("quiet", 1));
-        assertThat(tokens.resolve(unused, 1)).isEqualTo(new Tokens.Unknown());
-        assertThat(tokens.resolve(used, 1)).isEqualTo(known("flood", 1));
-        assertThat(tokens.resolve(last, 1)).isEqualTo(known("flood", 1));
+        assertThat(tokens.resolve(quiet, at(1))).isEqualTo(known("quiet", 1));
+        assertThat(tokens.resolve(second, at(1))).isEqualTo(known("quiet", 1));
+        assertThat(tokens.resolve(unused, at(1))).isEqualTo(new Tokens.Unknown());
+        assertThat(tokens.resolve(used, at(1))).isEqualTo(known("flood", 1));
+        assertThat(tokens.resolve(last, at(1))).isEqualTo(known("flood", 1));
     }
 
     @Test
@@ -104,7 +105,7 @@ final class SimpleTokensTest {
             racing[0].authenticated("u", SimpleTokens.digest("abc"), 8);
             return 8;
         }, new SplittableRandom(1));
-        assertThat(racing[0].resolve("abc.8", 1)).isEqualTo(known("u", 1));
+        assertThat(racing[0].resolve("abc.8", at(1))).isEqualTo(known("u", 1));
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class ClientChannels {
                 certificatesAreUsers && !name.isEmpty() ? Optional.of(name) : Optional.empty();
             case Credential.Token(String text) -> known != null
                     && known.resolve(text,
-                            auth.state().revision()) instanceof Tokens.Known(Caller caller)
+                            auth.state()) instanceof Tokens.Known(Caller caller)
                                     ? Optional.of(caller.user())
                                     : Optional.empty();
         };

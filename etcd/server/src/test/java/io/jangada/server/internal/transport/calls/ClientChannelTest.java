@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Metadata;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ClientLimits;
+import io.jangada.server.internal.auth.AuthState;
 import io.jangada.server.internal.auth.AuthStore;
 import io.jangada.server.internal.auth.JwtTokens;
 import io.jangada.server.internal.scheduler.Capacities;
@@ -40,9 +41,11 @@ class ClientChannelTest {
                 "HS256", Duration.ofHours(1)), InstantSource.fixed(Instant.EPOCH));
         channels.resolveWith(tokens);
         EmbeddedChannel proxy = connect();
-        String alice = tokens.give("alice", 1).orElseThrow();
+        AuthState users = new AuthStore().state();
+        String alice = tokens.give("alice", users).orElseThrow();
 
-        for (String token : List.of(alice, alice, "invented", tokens.give("bob", 1).orElseThrow(),
+        for (String token : List.of(alice, alice, "invented",
+                tokens.give("bob", users).orElseThrow(),
                 alice)) {
             Metadata headers = new Metadata();
             headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
