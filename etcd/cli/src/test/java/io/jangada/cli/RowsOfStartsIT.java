@@ -87,12 +87,12 @@ class RowsOfStartsIT {
 
         scene.assertSays(report.output());
         assertOneLine(runServer(host), host.path("") + " cannot be used");
-        // Bitnami's script reads the log of an ended process for ever, unless it finds this level.
+        // Bitnami's script deletes the member's data if it finds the level fatal.
         Program.Result asEtcd = run(host,
                 Path.of(Program.path()).resolveSibling("etcd").toString());
         assertThat(asEtcd.exitCode()).isOne();
         assertThat(asEtcd.output().lines()).satisfiesExactly(
-                line -> assertThat(line).contains("\"level\":\"fatal\"", host.path("").toString()),
+                line -> assertThat(line).contains("\"level\":\"error\"", host.path("").toString()),
                 line -> assertThat(line).startsWith("jangada: "));
     }
 

@@ -6,7 +6,6 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import io.jangada.cli.print.Secrets;
 import io.jangada.server.internal.text.FileErrors;
-import io.jangada.server.internal.text.ScriptMessages;
 import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -17,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 
 /**
@@ -59,20 +57,9 @@ record LogLine(String level, String time, String caller, String message,
                 field.setValue(Secrets.hidden(text));
             }
         }
-        return new LogLine(level(event),
+        return new LogLine(event.getLevel().toString().toLowerCase(Locale.ROOT),
                 TIME.format(Instant.ofEpochMilli(event.getTimeStamp())),
                 caller(event.getLoggerName()), Secrets.hidden(message), fields);
-    }
-
-    static boolean isFatal(ILoggingEvent event) {
-        List<Marker> markers = event.getMarkerList();
-        return markers != null && markers.contains(ScriptMessages.FATAL);
-    }
-
-    private static String level(ILoggingEvent event) {
-        return isFatal(event)
-                ? "fatal"
-                : event.getLevel().toString().toLowerCase(Locale.ROOT);
     }
 
     /* The message of a denial is only the file's name. */

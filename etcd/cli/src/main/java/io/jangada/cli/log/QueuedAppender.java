@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
  * Thread-safe: one lock, which nobody holds during a write.
  */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    /** A line is dropped if so many characters wait. For an error, twice as many must wait. A fatal line is never dropped. */
+    /** A line is dropped if so many characters wait. For an error, twice as many must wait. */
     static final int WAITING_CHARS_MAX = 1 << 20;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(1);
@@ -51,9 +51,6 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     private static long waitingCharsMax(ILoggingEvent event) {
-        if (LogLine.isFatal(event)) {
-            return Long.MAX_VALUE;
-        }
         return event.getLevel().isGreaterOrEqual(Level.ERROR)
                 ? 2L * WAITING_CHARS_MAX
                 : WAITING_CHARS_MAX;

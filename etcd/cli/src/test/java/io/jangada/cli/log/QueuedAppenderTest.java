@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.AppenderBase;
-import io.jangada.server.internal.text.ScriptMessages;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class QueuedAppenderTest {
     @Test
-    void outputThatHangsCostsOrdinaryLinesFirstAndNeverAFatalOne() {
+    void outputThatHangsCostsOrdinaryLinesFirst() {
         CompletableFuture<Boolean> reads = new CompletableFuture<>();
         List<String> lines = new CopyOnWriteArrayList<>();
         var output = new AppenderBase<String>() {
@@ -34,7 +33,6 @@ class QueuedAppenderTest {
 
         List.of(1, 2, 3, 4).forEach(number -> logger.warn("warning {}{}", number, half));
         List.of(1, 2, 3).forEach(number -> logger.error("error {}{}", number, half));
-        logger.error(ScriptMessages.FATAL, "fatal");
         reads.complete(true);
         queued.written().join();
         logger.info("later");
@@ -43,6 +41,6 @@ class QueuedAppenderTest {
 
         assertThat(lines).containsExactly("warning 1", "warning 2",
                 "the log's output was too slow, and lines were dropped\t{\"count\": 3}", "error 1",
-                "error 2", "fatal", "later");
+                "error 2", "later");
     }
 }

@@ -116,7 +116,7 @@ public final class ServerCommand implements Callable<Integer> {
             return run(FlagValues.of(parsed, System.getenv()));
         } catch (StartException | IllegalStateException ended) {
             if ("etcd".equals(System.getenv(PROGRAM_VARIABLE))) {
-                ScriptMessages.fatal(String.valueOf(ended.getMessage()));
+                ScriptMessages.cannotRun(String.valueOf(ended.getMessage()));
             }
             throw ended;
         }

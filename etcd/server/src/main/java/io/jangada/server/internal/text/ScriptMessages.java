@@ -3,8 +3,6 @@ package io.jangada.server.internal.text;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
-import org.slf4j.MarkerFactory;
 
 /**
  * The log messages that scripts and alerts wait for. Most have etcd's words. Do not reword them.
@@ -14,8 +12,6 @@ import org.slf4j.MarkerFactory;
  * member's data</b>, and adds a new member. So log each message only where etcd would. Thread-safe.
  */
 public final class ScriptMessages {
-    /** Marks an error that has the level {@code fatal}, which SLF4J lacks. */
-    public static final Marker FATAL = MarkerFactory.getMarker("FATAL");
     /** The line that each layer logs for an unexpected exception in a request. Alerts match it. */
     public static final String REQUEST_FAILED = "request failed unexpectedly hint=\"unless the cause is corrupt"
             + " data or an OOM, report this as a bug\"";
@@ -54,9 +50,9 @@ public final class ScriptMessages {
                 + " error={}", hex(self), hex(peer), "cluster ID mismatch");
     }
 
-    /** The process ends, because the member cannot start or go on. Bitnami looks for the level, and deletes the data. */
-    public static void fatal(String reason) {
-        LOGGER.error(FATAL, "the member cannot run error={}", reason);
+    /** The process ends, because the member cannot start or go on. etcd's level is fatal, after which Bitnami would delete intact data. */
+    public static void cannotRun(String reason) {
+        LOGGER.error("the member cannot run error={}", reason);
     }
 
     private static String hex(long id) {
