@@ -59,11 +59,11 @@ groups:
         annotations:
           summary: "Split brain: {{ $labels.job }} has {{ $value }} leaders. Run jangada doctor with the endpoints of all members."
       - alert: JangadaTwoOrigins
-        expr: count by (job, cluster_id) (count by (job, cluster_id, origin) (jangada_server_origin{job=~".*jangada.*"})) > 1
+        expr: count by (job, cluster_id) (count by (job, cluster_id, origin) (jangada_server_origin{job=~".*jangada.*"})) > 1 or count by (job, cluster_id) (count by (job, cluster_id, history) (jangada_server_origin{job=~".*jangada.*", history!=""})) > 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Split brain: the members of {{ $labels.job }} do not all come from the same restore, import or use of --force-new-cluster. Run jangada doctor with the endpoints of all members."
+          summary: "Split brain: the members of {{ $labels.job }} do not all come from the same bootstrap, restore, import or use of --force-new-cluster. Run jangada doctor with the endpoints of all members."
       - alert: JangadaManyElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
         for: 5m

@@ -75,7 +75,7 @@ tests:
           - {labels: '{job="jangada", alertname="JangadaFewOpenFilesLeft"}', value: 1}
           - {labels: '{job="jangada-without-a-pod", alertname="JangadaMemberUnreachable"}', value: 1}
           - {labels: '{job="jangada-without-pods", alertname="JangadaNoTargets"}', value: 1}
-  # Split brain. An election, an upgrade and an orderly forced start raise no alert at any time.
+  # Split brain. An election, a first start, an upgrade and an orderly forced start raise no alert at any time.
   - interval: 1m
     input_series:
       - {series: 'etcd_server_is_leader{job="jangada-split", instance="a"}', values: 1+0x10}
@@ -85,7 +85,13 @@ tests:
       - {series: 'etcd_server_is_leader{job="jangada-elects", instance="a"}', values: 1 1 1 1 0+0x6}
       - {series: 'etcd_server_is_leader{job="jangada-elects", instance="b"}', values: 0 0 1+0x8}
       - {series: 'jangada_server_origin{job="jangada-upgraded", instance="a", cluster_id="7", origin="not restored"}', values: 1+0x10}
-      - {series: 'jangada_server_origin{job="jangada-upgraded", instance="b", cluster_id="7", origin="not restored"}', values: _ _ _ 1+0x7}
+      - {series: 'jangada_server_origin{job="jangada-upgraded", instance="b", cluster_id="7", origin="not restored", history="a1"}', values: _ _ _ 1+0x7}
+      - {series: 'jangada_server_origin{job="jangada-starts", instance="a", cluster_id="7", origin="not restored"}', values: 1 1 stale}
+      - {series: 'jangada_server_origin{job="jangada-starts", instance="a", cluster_id="7", origin="not restored", history="a1"}', values: _ _ 1+0x8}
+      - {series: 'jangada_server_origin{job="jangada-starts", instance="b", cluster_id="7", origin="not restored"}', values: 1+0x6 stale}
+      - {series: 'jangada_server_origin{job="jangada-starts", instance="b", cluster_id="7", origin="not restored", history="a1"}', values: _x7 1+0x3}
+      - {series: 'jangada_server_origin{job="jangada-twice", instance="a", cluster_id="7", origin="not restored", history="a1"}', values: 1+0x10}
+      - {series: 'jangada_server_origin{job="jangada-twice", instance="b", cluster_id="7", origin="not restored", history="b2"}', values: _ _ 1+0x8}
       - {series: 'jangada_server_origin{job="jangada-forced", instance="a", cluster_id="7", origin="not restored"}', values: 1 1 1 stale}
       - {series: 'jangada_server_origin{job="jangada-forced", instance="b", cluster_id="7", origin="begun by --force-new-cluster (5)"}', values: _ _ 1+0x8}
     promql_expr_test:
@@ -94,6 +100,7 @@ tests:
         exp_samples:
           - {labels: '{job="jangada-split", alertname="JangadaTwoLeaders"}', value: 1}
           - {labels: '{job="jangada-split", alertname="JangadaTwoOrigins"}', value: 1}
+          - {labels: '{job="jangada-twice", alertname="JangadaTwoOrigins"}', value: 1}
   # Prometheus remembers no target at all.
   - interval: 1m
     alert_rule_test:

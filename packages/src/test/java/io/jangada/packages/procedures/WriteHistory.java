@@ -9,13 +9,19 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The acknowledged writes of a release. Throws as soon as they cannot come from one cluster that keeps them all. Thread-safe: synchronized. */
 final class WriteHistory {
+    /** Empty before the first write, and absent in release 0.7.0. */
+    private static final Pattern HISTORY_LABEL = Pattern.compile(",history=\"(\\w*)\"");
+
     private final NavigableMap<Long, String> keysByRevision = new TreeMap<>();
     private final Map<String, Long> newestByPod = new HashMap<>();
     private final Set<String> clusterIds = new HashSet<>();
     private final Set<String> origins = new HashSet<>();
+    private final Set<String> historyIds = new HashSet<>();
 
     /**
      * An acknowledged transaction that wrote a new key, and read an earlier key.
@@ -46,8 +52,13 @@ final class WriteHistory {
     }
 
     synchronized void addOrigin(String origin) {
-        origins.add(origin);
+        Matcher history = HISTORY_LABEL.matcher(origin);
+        if (history.find() && !history.group(1).isEmpty()) {
+            historyIds.add(history.group(1));
+        }
+        origins.add(history.replaceFirst(""));
         assertThat(origins).as("origins").hasSize(1);
+        assertThat(historyIds).as("history IDs").hasSizeLessThan(2);
     }
 
     synchronized NavigableMap<Long, String> writes() {
@@ -61,5 +72,6 @@ final class WriteHistory {
         newestByPod.clear();
         clusterIds.clear();
         origins.clear();
+        historyIds.clear();
     }
 }

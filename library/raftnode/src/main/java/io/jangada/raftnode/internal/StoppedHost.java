@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 /**
  * The files of a host that does not run. Immutable. The methods block.
  *
- * @param walDirectory only {@link #makeSoleVoter} writes there; the caller keeps the host from starting
+ * @param walDirectory the caller keeps the host from starting
  * @param snapshotDirectory opened as at a start, which deletes incomplete files and renames damaged ones
  * @param stateDirectories the further directories that have the host's marker
  */
@@ -134,6 +134,11 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
     /** Whether {@code name} is the name of a marker's file. */
     public static boolean isMarker(String name) {
         return MarkerFiles.isMarker(name);
+    }
+
+    /** Lets the first write after the entry {@code last} draw a new history ID, once a tool has written the log of {@code group}. */
+    public void beginHistory(long group, EntryId last) throws IOException {
+        new HistoryFile(disk, walDirectory, identity).beginAfter(group, last);
     }
 
     /** Gives the marker of {@code from} to {@code emptied}, whose content the member itself has set aside. */
@@ -311,8 +316,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             bindings.clear(new EntryId(term, last.index()),
                     AppliedMembership.ids(end.state().confState()));
             bindings.save();
-            new HistoryFile(disk, walDirectory, identity).beginAfter(group,
-                    changes.isEmpty() ? last : changes.getLast().id());
+            beginHistory(group, changes.isEmpty() ? last : changes.getLast().id());
             if (snapshots.hasAfter(group, last.index())
                     && snapshots.newest(group).filter(file -> file.id().index() > last.index())
                             .isPresent()) { // The old leader sent it, and this member never installed it.

@@ -189,7 +189,9 @@ public final class OwnHistory {
                 throw new IOException("the snapshot belongs to history " + offered
                         + " of the group, but this member has history " + id);
             }
-            if (!id.isKnown() && offered.isKnown()) {
+            boolean needsRow = !offered.equals(HistoryId.NONE)
+                    && Generations.isPastStart(snapshot.id());
+            if (!id.isKnown() && needsRow) {
                 file.put(group, new Row(snapshot.id(), offered.number()));
             } else if (!id.isKnown()) {
                 file.remove(group);

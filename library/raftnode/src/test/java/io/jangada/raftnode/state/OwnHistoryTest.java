@@ -127,6 +127,18 @@ class OwnHistoryTest {
         assertThat(start(COMPACTED, COMPACTED.index()).id()).isEqualTo(ID);
     }
 
+    /** The leader of a restored server has appended its first write, and sends an empty member the restored state. */
+    @Test
+    void snapshotFromBeforeTheFirstCommitLeavesTheIdToTheLog() throws IOException {
+        Entry first = command(2, COMPACTED.index() + 1, HistoryId.tagged(7));
+        Snapshot early = snapshot(new HistoryId(5, false));
+
+        start(START, 1).offered(early);
+
+        assertThat(HistoryId.of(early)).isEqualTo(HistoryId.OPEN);
+        assertThat(start(COMPACTED, first.index(), first).id()).isEqualTo(ID);
+    }
+
     @Test
     void snapshotOfAnotherHistoryIsRefused() throws IOException {
         OwnHistory history = start(START, 3, EMPTY, FIRST);

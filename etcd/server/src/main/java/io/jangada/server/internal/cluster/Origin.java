@@ -25,9 +25,9 @@ import java.util.Optional;
  * <li>After {@code --force-new-cluster}: the previous origin, how often the flag has been used, and a random number.
  * </ul>
  *
- * <p>Two clusters that began empty differ only in their <em>history ID</em>, which the Raft group draws with its first write. A running member
- * {@linkplain #inHistory adds} it for its health report. The handshake and the identity file lack it: the group itself keeps two histories
- * apart, and its members must connect to learn of each other.
+ * <p>Except after an import, the Raft group draws a <em>history ID</em> with its first write. Two clusters that began empty differ only in that
+ * ID. A running member {@linkplain #inHistory adds} it for its health report and its metric. The handshake and the identity file lack it: the
+ * group itself keeps two histories apart, and its members must connect to learn of each other.
  *
  * <p>A member with an empty directory adopts the most common origin among the peers in {@code --initial-cluster}. After a tie, it refuses
  * to start. If no peer responds, it adopts the origin of the first peer that it connects to, or plain if that peer has none either.
@@ -302,7 +302,8 @@ public final class Origin {
                         history);
     }
 
-    private String describeBeginning() {
+    /** Like {@link #toString}, without the history ID. Members that lack the ID, or run release 0.7.0, use the same words. */
+    public String describeBeginning() {
         if (force.count > 0) {
             return "begun by --force-new-cluster (%x)".formatted(force.number);
         }

@@ -5,11 +5,11 @@ import io.jangada.network.HostPort;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.auth.Tokens;
 import io.jangada.server.internal.cluster.ClusterChanges;
-import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.console.Console;
 import io.jangada.server.internal.duties.LazyMember;
 import io.jangada.server.internal.health.Checkup;
@@ -27,7 +27,6 @@ import io.jangada.server.internal.trace.Sampler;
 import io.jangada.server.internal.trace.Timelines;
 import io.jangada.server.internal.trace.TraceStore;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The fourth step of a start: the answers to other members' questions, and the parts of the clients' services. For the starting thread. */
@@ -70,8 +69,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
                 () -> shared.auth().state().enabled());
         shared.metrics().attachHealth(() -> checkup.latest().gauges());
         shared.metrics().attachOrigin(group.data().identity().clusterId(),
-                () -> Optional.of(group.data().origin()).filter(origin -> !origin.isUndecided())
-                        .map(Origin::toString));
+                () -> group.data().origin()
+                        .inHistory(GroupInternals.of(group.member().node()).history()));
         shared.metrics().attachStandby(() -> StandbyFacts.lag(shared.restrictions().standby(),
                 shared.platform().wallClock().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);

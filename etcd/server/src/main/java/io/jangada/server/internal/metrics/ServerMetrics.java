@@ -6,6 +6,7 @@ import io.grpc.ServerStreamTracer;
 import io.jangada.mvcc.WatchHub;
 import io.jangada.network.Network;
 import io.jangada.raftnode.RaftMetrics;
+import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.Versions;
 import io.jangada.server.internal.apply.ApplyResult;
@@ -241,14 +242,19 @@ public final class ServerMetrics {
                 .register(registry);
     }
 
-    /** Adds the cluster's ID and origin. The origin is empty until the member knows it. Call it once. */
-    public void attachOrigin(long clusterId, Supplier<Optional<String>> origin) {
+    /** Adds the cluster's ID and origin. Call it once. */
+    public void attachOrigin(long clusterId, Supplier<Origin> current) {
         GaugeWithCallback.builder().name("jangada_server_origin")
-                .help("Always 1, labeled with the hexadecimal cluster ID and how the cluster was created, for"
-                        + " example by a restore. Absent while the origin is unknown, as in a new single-member cluster.")
-                .labelNames("cluster_id", "origin")
-                .callback(gauge -> origin.get()
-                        .ifPresent(known -> gauge.call(1, Long.toHexString(clusterId), known)))
+                .help("Always 1, labeled with the hexadecimal cluster ID, how the cluster was created (for"
+                        + " example by a restore), and the history ID if the member has one. Absent while the origin is unknown.")
+                .labelNames("cluster_id", "origin", "history")
+                .callback(gauge -> {
+                    Origin origin = current.get();
+                    if (!origin.isUndecided()) {
+                        gauge.call(1, Long.toHexString(clusterId), origin.describeBeginning(),
+                                origin.history() == 0 ? "" : Long.toHexString(origin.history()));
+                    }
+                })
                 .register(registry);
     }
 

@@ -139,6 +139,25 @@ class RestoredClusterTest {
     }
 
     @Test
+    void eachRestoreDrawsItsOwnHistoryId() throws Exception {
+        Path file = snapshot();
+        try (Machines machines = new Machines(folder, 1)) {
+            long first = restoredHistory(machines, file);
+
+            assertThat(restoredHistory(machines, file)).isNotIn(first, 0L);
+        }
+    }
+
+    private long restoredHistory(Machines machines, Path file) throws Exception {
+        machines.restore(file, 0);
+        machines.serve(0);
+        machines.put(0, "b", "new");
+        machines.stop(0);
+        Path export = Files.createTempFile(folder, "export", "");
+        return MemberExport.export(machines.config(0), export).origin().history();
+    }
+
+    @Test
     void wipedMemberJoinsAlsoIfItStartsBeforeTheOthers() throws Exception {
         Path file = snapshot();
         try (Machines machines = new Machines(folder, 3)) {

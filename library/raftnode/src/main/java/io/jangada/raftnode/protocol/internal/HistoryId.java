@@ -75,14 +75,18 @@ public record HistoryId(long number, boolean isCommitted) {
         return new HistoryId(in.int64(), in.flag());
     }
 
-    /** The item that carries this ID among the {@link MemberAddresses} of a snapshot; empty unless the ID {@link #isKnown}. */
+    /**
+     * The item that carries this ID among the {@link MemberAddresses} of a snapshot; empty for {@link #NONE}. Before the ID is committed, the
+     * item has the number 0: the snapshot precedes the entry with the ID.
+     */
     public Optional<Member> carrier() {
-        return isKnown()
-                ? Optional.of(new Member(CARRIER_ID, List.of(new HostPort(toString(), 0))))
-                : Optional.empty();
+        String hex = (isCommitted ? this : OPEN).toString();
+        return equals(NONE)
+                ? Optional.empty()
+                : Optional.of(new Member(CARRIER_ID, List.of(new HostPort(hex, 0))));
     }
 
-    /** The ID of the log that {@code snapshot} begins. A state ends with an entry that has data, so only a group's first state is open. */
+    /** The ID of the log that {@code snapshot} begins. */
     public static HistoryId of(Snapshot snapshot) {
         if (!Generations.isPastStart(snapshot.id())) {
             return OPEN;
@@ -90,7 +94,8 @@ public record HistoryId(long number, boolean isCommitted) {
         return MemberAddresses.decode(snapshot.data()).stream()
                 .filter(one -> one.id() == CARRIER_ID)
                 .flatMap(one -> one.addresses().stream()).findFirst()
-                .map(hex -> new HistoryId(HexFormat.fromHexDigitsToLong(hex.host()), true))
+                .map(hex -> HexFormat.fromHexDigitsToLong(hex.host()))
+                .map(number -> new HistoryId(number, number != 0))
                 .orElse(NONE);
     }
 

@@ -176,6 +176,8 @@ public final class Disasters {
         try (Wal wal = MemberFiles.openLog(scenario, seat.id(), disk)) {
             restored.writeLog(wal, MemberFiles.GROUP);
         }
+        MemberFiles.stopped(seat.id(), disk).beginHistory(MemberFiles.GROUP,
+                RestoredMember.BEGINNING);
         seat.insert(disk, backend, Origin.restored(file.status(), bump,
                 seat.members().stream().map(Member::id).toList()));
     }
