@@ -31,12 +31,14 @@ import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.Volumes;
+import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.state.OwnHistory;
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.raftnode.storage.StartPlan;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
@@ -46,6 +48,7 @@ import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,8 +307,13 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             List<Entry> changes = entries(changes(end.state().confState(), self), term,
                     last.index());
 
+            SnapshotDirectory directory = directory(snapshots);
+
             decision.record();
             if (last.index() > log.lastIndex()) { // Before the loss goes, which allows this step.
+                new OldData(directory, log, identity, config, null, () -> false)
+                        .setAside(LossScope.hasEntries(log), null)
+                        .ifPresent(folder -> announce(folder, "a log that ends before the state"));
                 wal.reset(group);
                 wal.mark(group, new SnapshotMark(last, end.state().confState()));
                 wal.append(group, new HardState(term - 1, 0, last.index()), List.of());
@@ -320,8 +328,10 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
             if (snapshots.hasAfter(group, last.index())
                     && snapshots.newest(group).filter(file -> file.id().index() > last.index())
                             .isPresent()) { // The old leader sent it, and this member never installed it.
-                snapshots.deleteBefore(group, Long.MAX_VALUE);
-                disk.syncDirectory(snapshotDirectory);
+                SetAside.Folder folder = directory.setAside().newFolder(group,
+                        SetAside.Reason.UNMATCHED);
+                directory.moveAll(folder);
+                announce(folder, "the snapshots, because the newest is ahead of the log");
             }
             wal.append(group, new HardState(term, 0, last.index() + changes.size()), changes);
             wal.force();
@@ -331,8 +341,15 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     private StartPlan plan(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, StoredGroup log) throws IOException {
-        var directory = new SnapshotDirectory(snapshots, disk, identity.clusterId(), Runnable::run);
-        return new StartCheck(config, log, directory, machine, null, null, null).plan();
+        return new StartCheck(config, log, directory(snapshots), machine, null, null, null).plan();
+    }
+
+    private SnapshotDirectory directory(SnapshotStore snapshots) {
+        return new SnapshotDirectory(snapshots, disk, identity.clusterId(), Runnable::run);
+    }
+
+    private static void announce(SetAside.Folder folder, String what) {
+        System.getLogger(StoppedHost.class.getName()).log(Level.WARNING, folder.announce(what));
     }
 
     private GroupConfig configAlone(long group) {

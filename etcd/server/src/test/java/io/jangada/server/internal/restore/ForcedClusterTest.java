@@ -230,7 +230,7 @@ class ForcedClusterTest {
 
     /** After damage to its state, the member would install that file, and return to the old cluster's data and members. */
     @Test
-    void snapshotFileBeyondTheLogIsDeleted() throws Exception {
+    void snapshotFileBeyondTheLogIsSetAside() throws Exception {
         try (Machines machines = new Machines(folder, 1)) {
             machines.serve(0);
             machines.stop(0);
@@ -248,6 +248,8 @@ class ForcedClusterTest {
             ForcedCluster.begin(config);
 
             assertThat(directory).isDirectoryNotContaining("glob:**.snap*");
+            assertThat(directory.resolve("set-aside/group-" + DataDirectory.GROUP + ".1.unmatched"))
+                    .isDirectoryContaining("glob:**.snap");
         }
     }
 
