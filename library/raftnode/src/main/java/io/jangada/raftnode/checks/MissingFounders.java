@@ -35,9 +35,9 @@ final class MissingFounders {
         }
     }
 
-    /** Whether the log names all voters that are missing. */
+    /** Whether the log names all voters that are missing, or the program reports them itself. */
     boolean isIdle() {
-        return logged.containsAll(right.missingFounders());
+        return !group.advisesDeclareNew() || logged.containsAll(right.missingFounders());
     }
 
     Optional<String> explain() {
@@ -48,7 +48,7 @@ final class MissingFounders {
     private String explain(List<Long> missing) {
         return "the data directory is new, so the member votes only after each voter has responded once, and the"
                 + " members " + Comparisons.hex(missing)
-                + " have not. Start the group on them. If this member has"
+                + " have not. Start the group on them, with GroupStart.NEW and the same members. If this member has"
                 + " run before, check that its volume is mounted. Only if it has never run in this group, you can"
                 + " do without them: stop the group, call RaftHost.declareNew(" + group.id()
                 + "), and start it again";

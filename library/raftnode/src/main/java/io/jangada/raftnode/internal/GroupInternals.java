@@ -234,6 +234,11 @@ public final class GroupInternals {
         return node.host().run().directoryId();
     }
 
+    /** Keeps the advice to call {@code declareNew} out of the log. The caller then logs the {@link #missingFounders} itself. */
+    public void omitDeclareNewAdvice() {
+        node.group().omitDeclareNewAdvice();
+    }
+
     /** Lets a new directory vote without the answers of the {@link #missingFounders}. Unlike {@code declareNew}, it ends no loss. */
     public void waiveMissingFounders() {
         node.inbox().post(new GroupEvent.AdmissionWaived());

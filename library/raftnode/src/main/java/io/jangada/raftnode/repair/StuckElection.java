@@ -75,6 +75,6 @@ final class StuckElection {
                         + " the member with the latest log: compare the"
                         + " last term first, and then the last index. A log with a higher term but a lower index"
                         + " may have diverged, so check its data before you choose it"
-                : ". " + LossScope.adviceIfNew(group.id());
+                : group.advisesDeclareNew() ? ". " + LossScope.adviceIfNew(group.id()) : "";
     }
 }

@@ -51,6 +51,8 @@ public final class Group {
     private final Observers observers = new Observers(this);
     private final Laziness laziness = new Laziness();
     private final AtomicBoolean isStopping = new AtomicBoolean();
+    /** Written and read by any thread. */
+    private volatile boolean advisesDeclareNew = true;
     private long now;
     private long requestTick;
     private long term;
@@ -300,6 +302,16 @@ public final class Group {
     public void rivalHeard() {
         hasHeardRival = true;
         publish();
+    }
+
+    /** Whether log lines may advise {@code RaftHost.declareNew}. The server's operators cannot call it. Any thread. */
+    public boolean advisesDeclareNew() {
+        return advisesDeclareNew;
+    }
+
+    /** See {@link #advisesDeclareNew}. Any thread. */
+    public void omitDeclareNewAdvice() {
+        advisesDeclareNew = false;
     }
 
     public void unelectable(boolean isNow) {

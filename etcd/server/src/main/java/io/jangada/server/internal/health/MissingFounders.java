@@ -67,6 +67,7 @@ public record MissingFounders(List<String> names, String directory) {
     /** Ends the wait of {@code member} if its directory is among the {@code waived} ones. Otherwise logs a wait that lasts. Any thread. */
     public static void watch(LocalMember member, Set<String> waived) {
         GroupInternals group = GroupInternals.of(member.node());
+        group.omitDeclareNewAdvice();
         if (waived.contains(directory(group))) {
             LOGGER.info(
                     "--bootstrap-with-majority names this data directory, so the member does not wait for"
@@ -94,8 +95,8 @@ public record MissingFounders(List<String> names, String directory) {
     }
 
     private String advice() {
-        return "Start the missing members, and check that their peer ports are reachable. If this member has run"
-                + " before, stop it, and mount its data volume. Only if it has never had other data, you can do"
+        return "Start the missing members with --initial-cluster-state new, and check that their peer ports are"
+                + " reachable. If this member has run before, stop it, and mount its data volume. Only if it has never had other data, you can do"
                 + " without them: restart it with --bootstrap-with-majority=" + directory;
     }
 }
