@@ -365,6 +365,22 @@ class RecoverySpecTest {
         assertThat(check(name, model(name + ".cfg"))).contains(HOLDS);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TRUE", "FALSE"})
+    void overlappingListsBeginOnce(String areNew) throws Exception {
+        assertThat(check("FirstLists", with(model("FirstLists.cfg"), "AreNew = " + areNew)))
+                .contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(named = "jangada.models", matches = "all", disabledReason = "needs -Djangada.models=all")
+    @CsvSource({"TRUE, same", "TRUE, joiner", "FALSE, dispute"})
+    void overlappingListsNeedEachGuard(String areNew, String guard) throws Exception {
+        String model = with(model("FirstLists.cfg"), "AreNew = " + areNew);
+        assertThat(check("FirstLists", without(model, guard)))
+                .contains("OverlappingListsBeginOnce is violated");
+    }
+
     @Test
     void twoProcessesOfOneMemberLoseNothing() throws Exception {
         assertThat(check("Binding", model("Binding.cfg"))).contains(HOLDS);
