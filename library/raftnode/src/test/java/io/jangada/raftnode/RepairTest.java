@@ -218,9 +218,7 @@ class RepairTest {
     @EnumSource
     void wipedMemberSetsNothingAside(Kind kind) throws IOException {
         Group group = new Group(kind).install(LIVE);
-        Peer three = group.peer(3);
-        three.stop();
-        three.wipe();
+        Peer three = group.stopAndWipe(3);
         three.start();
 
         group.awaitRepair(three, LIVE);
@@ -230,9 +228,7 @@ class RepairTest {
     @Test
     void wipedDirectoryStateWaitsUntilItTellsOfItsData() throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);
-        Peer three = group.peer(3);
-        three.stop();
-        three.wipe();
+        Peer three = group.stopAndWipe(3);
         three.file.tellsOfData = false;
         three.start();
         group.pass(30);
@@ -278,9 +274,7 @@ class RepairTest {
     void databaseBesideAnEmptyHostStaysUntilItIsSaved(ClosedSave save, boolean tellsOfData)
             throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);
-        Peer three = group.peer(3);
-        three.stop();
-        three.wipe();
+        Peer three = group.stopAndWipe(3);
         Files.write(three.file.file, TRIAL);
         three.file.tellsOfData = tellsOfData;
         switch (save) {
@@ -308,9 +302,7 @@ class RepairTest {
     @Test
     void blankSaveIsNoCopyEvenIfTheStateMaySaveNothing() throws IOException {
         Group group = new Group(Kind.DIRECTORY).install(LIVE);
-        Peer three = group.peer(3);
-        three.stop();
-        three.wipe();
+        Peer three = group.stopAndWipe(3);
         Files.createFile(three.file.file);
         three.file.countsEmptyFile = true;
         three.file.skipsEmptyFile = true;
@@ -473,6 +465,12 @@ class RepairTest {
             assertThat(peer.node().details().problems()).isEmpty();
             assertThat(peer.lines.get()).isEqualTo(lines);
             assertThat(peer.node().status().votes()).isTrue();
+        }
+
+        Peer stopAndWipe(long id) throws IOException {
+            peer(id).stop();
+            peer(id).wipe();
+            return peer(id);
         }
 
         void pass(int seconds) {
