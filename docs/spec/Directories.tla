@@ -35,6 +35,7 @@ What the model leaves out:
   - The first entry has the ID. In the program, empty entries may precede it.
   - A member that a rollback has left without its ID has the ID 0. Otherwise all members run the same release.
   - Peers remember runs, but no promises. Witness.tla has restarts, and Binding.tla two processes of one member.
+  - Only IDs show another history. The program also refuses a leader whose committed entries have other terms.
   - The host's other groups appear only by their effects: answers, proofs of a loss, and admissions. LossScope.tla has more.
 *)
 EXTENDS Naturals, Sequences, FiniteSets
@@ -162,7 +163,7 @@ LearnBinding(h, p) ==
     /\ Becomes(h, Lose(Dir(h)))
 
 (* The leader l has an ID, and so has a majority of all voters. Without one, a repair would halt the group. *)
-\* Class: none
+\* Class: OtherHistories
 LackId(h, l) ==
     /\ Dir(l).leads /\ Id(h) = ZeroId /\ IsDrawn(Id(l)) /\ ~Dir(h).hasLoss
     /\ IsMajority(Supporters(h, l), IF "quorum" \in Guards THEN View(h).voters ELSE View(h).voters \ {h})

@@ -128,11 +128,7 @@ class FirstStartTest {
 
     @Test
     void voterThatWasAddedMeanwhileBlocksNoRestart() throws IOException {
-        foundAndStop();
-        start(1, 2);
-        cluster.start(4, JOIN);
-        cluster.succeed(cluster.node(cluster.awaitLeader()).membership().addVoter(member(4),
-                Cluster.LONG));
+        addFourthVoterWhileThirdIsDown();
         stop(4);
 
         start(3);
@@ -144,11 +140,7 @@ class FirstStartTest {
 
     @Test
     void replacementOfADeadVoterVotesAfterARestart() throws IOException {
-        foundAndStop();
-        start(1, 2);
-        cluster.start(4, JOIN);
-        cluster.succeed(cluster.node(cluster.awaitLeader()).membership().addVoter(member(4),
-                Cluster.LONG));
+        addFourthVoterWhileThirdIsDown();
         run(1);
 
         cluster.crash(4);
@@ -242,13 +234,8 @@ class FirstStartTest {
     /** Host 3 is up from the beginning, and starts the group later, with the second list. */
     @Test
     void overlappingListsElectOneLeaderAtMost() throws IOException {
-        cluster.loses = parcel -> Math.min(parcel.from(), parcel.to()) < 3
-                && Math.max(parcel.from(), parcel.to()) > 3;
         RaftHost shared = cluster.open(3);
-        start(1, 2);
-        RaftNode<Integer> fourth = cluster.open(4).start(config(1, 3, 4, 5), new Journal());
-        cluster.open(5).start(config(1, 3, 4, 5), new Journal());
-        run(30);
+        RaftNode<Integer> fourth = startTwoLists();
         assertThat(cluster.leader()).isZero();
         assertThat(fourth.status().leader()).isZero();
 
@@ -257,6 +244,36 @@ class FirstStartTest {
 
         assertThat(cluster.leader()).isZero();
         assertThat(fourth.status().leader()).isNotZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void commonMemberWithNeitherListAdmitsNobody(GroupStart how) throws IOException {
+        cluster.open(3).start(config(1, how, 1, 2, 3, 4, 5), new Journal());
+
+        RaftNode<Integer> fourth = startTwoLists();
+
+        assertThat(List.of(cluster.node(1), fourth)).allSatisfy(node -> {
+            assertThat(node.status().leader()).isZero();
+            assertThat(missing(node)).singleElement().asString().contains("members 3 have not");
+        });
+    }
+
+    /** No Raft message arrives, so only the answers show member 2 that the group has begun. */
+    @Test
+    void joinerCountsOnceTheGroupHasCommitted() throws IOException {
+        Cluster five = new Cluster(5, group -> group);
+        for (long id : List.of(1L, 4L, 5L)) {
+            five.startDeclared(id);
+        }
+        five.write(five.awaitLeader(), "first");
+        five.write(five.leader(), "second");
+        five.loses = parcel -> parcel.message().isPresent();
+
+        five.start(3, JOIN);
+        five.start(2, NEW);
+
+        five.await(() -> five.node(2).status().votes(), "the vote");
     }
 
     @Test
@@ -321,6 +338,25 @@ class FirstStartTest {
         cluster.await(() -> cluster.node(1).status().votes(), "the vote");
     }
 
+    /** Members 1 and 2 list the members 1 to 3, and members 4 and 5 list 3 to 5. Returns member 4. */
+    private RaftNode<Integer> startTwoLists() throws IOException {
+        cluster.loses = parcel -> Math.min(parcel.from(), parcel.to()) < 3
+                && Math.max(parcel.from(), parcel.to()) > 3;
+        start(1, 2);
+        RaftNode<Integer> fourth = cluster.open(4).start(config(1, 3, 4, 5), new Journal());
+        cluster.open(5).start(config(1, 3, 4, 5), new Journal());
+        run(30);
+        return fourth;
+    }
+
+    private void addFourthVoterWhileThirdIsDown() throws IOException {
+        foundAndStop();
+        start(1, 2);
+        cluster.start(4, JOIN);
+        cluster.succeed(cluster.node(cluster.awaitLeader()).membership().addVoter(member(4),
+                Cluster.LONG));
+    }
+
     private void foundAndStop() throws IOException {
         start(1, 2, 3);
         cluster.write(cluster.awaitLeader(), "old");
@@ -357,8 +393,12 @@ class FirstStartTest {
     }
 
     private static GroupConfig config(long group, long... ids) {
+        return config(group, NEW, ids);
+    }
+
+    private static GroupConfig config(long group, GroupStart how, long... ids) {
         return GroupConfig
-                .builder(group, NEW, LongStream.of(ids).mapToObj(FirstStartTest::member).toList())
+                .builder(group, how, LongStream.of(ids).mapToObj(FirstStartTest::member).toList())
                 .limits(Cluster.LIMITS).build();
     }
 

@@ -14,6 +14,7 @@ import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
+import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
 import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.wal.disk.DiskCall;
@@ -103,11 +104,7 @@ class HistoryIdTest {
     /** The next leader replaces the entry with the first ID. */
     @Test
     void idCountsOnlyOnceItIsCommitted() throws IOException {
-        hosts.begin(1, 1, 2, 3);
-        hosts.lead(1, 1);
-        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
-        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
-        hosts.pause();
+        drawInAPartition();
         HistoryId drawn = id(1);
         assertThat(drawn.number()).isNotZero();
         hosts.write(2, 1, "first");
@@ -122,11 +119,7 @@ class HistoryIdTest {
     /** The group has only one history, although the former leader has drawn another ID. */
     @Test
     void memberWithAnUncommittedIdIsRepaired() throws IOException {
-        hosts.begin(1, 1, 2, 3);
-        hosts.lead(1, 1);
-        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
-        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
-        hosts.pause();
+        drawInAPartition();
         MemoryDisk copy = cluster.disk(1).afterCrash();
         hosts.write(2, 1, "first");
         cluster.loses = _ -> false;
@@ -140,24 +133,15 @@ class HistoryIdTest {
             assertThat(hosts.node(1, 1).running().reported().votingRight().hasLoss()).isTrue();
             assertThat(problems(1)).doesNotContain(GroupProblem.OTHER_HISTORY);
             assertThat(problems(2)).doesNotContain(GroupProblem.OTHER_HISTORY);
-            hosts.open(3);
-            hosts.startStored(3);
-            hosts.awaitVote(1, 1);
-            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+            start(3);
+            awaitRepairOfFirstLeader(log);
         }
-
-        hosts.awaitLines(1, 1, "first");
-        assertOneId(1, 2, 3);
     }
 
     /** The former leader keeps its log, and returns without its snapshot directory. */
     @Test
     void memberWithAnUncommittedIdAndAMissingVolumeIsRepaired() throws IOException {
-        hosts.begin(1, 1, 2, 3);
-        hosts.lead(1, 1);
-        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
-        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
-        hosts.pause();
+        drawInAPartition();
         hosts.crash(1);
         cluster.loses = _ -> false;
         hosts.write(2, 1, "first");
@@ -167,16 +151,9 @@ class HistoryIdTest {
         }
 
         try (LogLines log = new LogLines()) {
-            hosts.open(1);
-            hosts.startStored(1);
-            hosts.awaitVote(1, 1);
-            assertThat(log.beginningWith("the group has two histories")).isEmpty();
+            start(1);
+            awaitRepairOfFirstLeader(log);
         }
-
-        hosts.awaitLines(1, 1, "first");
-        assertOneId(1, 2, 3);
-        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
-                .isPositive();
     }
 
     @Test
@@ -220,6 +197,66 @@ class HistoryIdTest {
         assertThat(hosts.journal(4, 1).lines()).containsExactly("member's");
         assertThat(problems(4)).contains(GroupProblem.OTHER_HISTORY);
         hosts.write(1, 1, "still served");
+    }
+
+    /** Both groups have the ID 0. The leader has a later term, and a shorter log. */
+    @Test
+    void memberKeepsCommittedEntriesThatALeaderWithoutAnIdContradicts() throws IOException {
+        foundWith(false, "leader's", 1, 2, 3);
+        foundWith(false, "member's", 4, 5, 6);
+        write(4, 8);
+        hosts.lead(2, 1);
+        hosts.lead(1, 1);
+        hosts.crash(5);
+        hosts.crash(6);
+
+        addWithoutChecks(4);
+        write(1, 30);
+        hosts.pause();
+
+        assertThat(hosts.journal(4, 1).lines()).startsWith("member's").hasSize(9);
+        assertThat(problems(4)).contains(GroupProblem.OTHER_HISTORY);
+    }
+
+    /** The founder offers a snapshot before it gets the answer. A second start raises its term above that of its promises. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void soleFounderOnAnOlderCopyStopsOnceItsLearnerAnswers(int startCount) throws IOException {
+        MemoryDisk copy = olderCopyOfSoleFounder();
+        for (int start = 0; start < startCount; start++) {
+            restartOn(1, copy);
+            hosts.pause();
+        }
+        write(1, 30);
+        hosts.open(2);
+        cluster.peers(2).losesNote = note -> PeerMessage.decode(note)
+                .orElseThrow() instanceof ReportAnswer;
+        hosts.startStored(2);
+        hosts.pause();
+        cluster.peers(2).losesNote = _ -> false;
+        hosts.pause();
+
+        assertThat(hosts.journal(2, 1).lines()).containsExactly("first", "line 0", "line 1");
+        assertThat(hosts.node(1, 1).status().votes()).isFalse();
+    }
+
+    /** The founder's last start has both a later term and a longer log than its promises. */
+    @Test
+    void learnerIgnoresASoleFounderThatHasCommittedOtherEntries() throws IOException {
+        MemoryDisk copy = olderCopyOfSoleFounder();
+        for (int start = 0; start < 2; start++) {
+            restartOn(1, copy);
+            hosts.write(1, 1, "wrong");
+        }
+
+        start(2);
+        hosts.pause();
+        write(1, 30);
+        hosts.pause();
+
+        assertThat(hosts.journal(2, 1).lines()).containsExactly("first", "line 0", "line 1");
+        assertThat(hosts.node(2, 1).details().problems()).extracting(GroupProblem::explanation)
+                .anyMatch(why -> why.contains("member 1 has committed different entries"));
     }
 
     @Test
@@ -351,8 +388,7 @@ class HistoryIdTest {
         assertThatThrownBy(() -> hosts.open(1)).hasMessageContaining("Move the file away");
 
         cluster.disk(1).vanish(file);
-        hosts.open(1);
-        hosts.startStored(1);
+        start(1);
         hosts.write(1, 1, "last");
 
         assertThat(hosts.journal(1, 1).lines()).hasSize(32);
@@ -463,6 +499,29 @@ class HistoryIdTest {
         hosts.pause();
     }
 
+    /** The first leader, member 1, draws an ID that no peer gets. */
+    private void drawInAPartition() throws IOException {
+        hosts.begin(1, 1, 2, 3);
+        hosts.lead(1, 1);
+        cluster.loses = parcel -> parcel.from() == 1 || parcel.to() == 1;
+        var _ = hosts.node(1, 1).propose(Journal.line("lost"));
+        hosts.pause();
+    }
+
+    /** Copies the disk of the running member 1. Its learner, member 2, then stores three writes and the commit of two, and goes down. */
+    private MemoryDisk olderCopyOfSoleFounder() throws IOException {
+        cluster.loses = parcel -> parcel.from() > 2 || parcel.to() > 2;
+        found("first", 1);
+        hosts.start(2, Hosts.config(1, GroupStart.JOIN, 2));
+        hosts.done(hosts.node(1, 1).membership().addLearner(Hosts.member(2)));
+        hosts.pause();
+        MemoryDisk copy = cluster.disk(1).afterCrash();
+        write(1, 3);
+        cluster.loops.runFor(Cluster.LONG);
+        hosts.crash(2);
+        return copy;
+    }
+
     private void foundWith(boolean hasId, String line, long... members) throws IOException {
         if (!hasId) {
             actAsLastRelease(members[1]);
@@ -517,6 +576,20 @@ class HistoryIdTest {
         cluster.loops.runFor(Cluster.LONG);
     }
 
+    private void awaitRepairOfFirstLeader(LogLines log) {
+        hosts.awaitVote(1, 1);
+        hosts.awaitLines(1, 1, "first");
+        assertOneId(1, 2, 3);
+        assertThat(hosts.node(1, 1).running().reported().repair().bindings().ownLogId())
+                .isPositive();
+        assertThat(log.beginningWith("the group has two histories")).isEmpty();
+    }
+
+    private void start(long member) throws IOException {
+        hosts.open(member);
+        hosts.startStored(member);
+    }
+
     private void restart(long member) throws IOException {
         restartOn(member, cluster.disk(member));
     }
@@ -524,16 +597,14 @@ class HistoryIdTest {
     private void restartOn(long member, MemoryDisk disk) throws IOException {
         hosts.crash(member);
         cluster.disks.put(member, disk);
-        hosts.open(member);
-        hosts.startStored(member);
+        start(member);
     }
 
     /** As if the member had got its snapshot under release 0.7.0. */
     private void loseId(long member) throws IOException {
         hosts.crash(member);
         cluster.disk(member).vanish(WAL.resolve(HistoryFile.NAME));
-        hosts.open(member);
-        hosts.startStored(member);
+        start(member);
         assertThat(id(member)).isEqualTo(HistoryId.NONE);
     }
 

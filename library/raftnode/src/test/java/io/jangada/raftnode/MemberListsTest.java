@@ -85,6 +85,24 @@ class MemberListsTest {
         hosts.write(1, 2, "retried");
     }
 
+    /** Members 4 and 5 could list 3, 4 and 5, and elect a second leader. */
+    @Test
+    void foundersWaitWhileAVoterRunsWithAnotherList() throws IOException {
+        hosts.start(3, Hosts.config(2, GroupStart.NEW, 1, 2, 3, 4, 5));
+        hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        hosts.start(2, Hosts.config(2, GroupStart.NEW, 1, 2, 3));
+        cluster.loops.runFor(Cluster.LONG);
+        assertThat(hosts.node(1, 2).status().leader()).isZero();
+        assertThat(hosts.node(1, 2).details().problems().getFirst().explanation())
+                .contains("[1, 2, 3]", "[1, 2, 3, 4, 5]");
+
+        hosts.destroy(2, 3);
+        hosts.start(3, Hosts.config(2, GroupStart.JOIN, 1, 2, 3));
+
+        hosts.write(1, 2, "first");
+        hosts.awaitLines(3, 2, "first");
+    }
+
     @Test
     void founderWithAnotherListHelpsToElectAMemberThatHasCommitted() throws IOException {
         hosts.start(1, Hosts.config(2, GroupStart.NEW, 1, 2, 4));

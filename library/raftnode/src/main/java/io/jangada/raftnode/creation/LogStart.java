@@ -57,7 +57,7 @@ import java.lang.System.Logger.Level;
  * <h2>Second check: the peers</h2>
  * A wiped disk also shows nothing. So writing the list only prepares the bootstrap, which takes effect with the first election.
  * The member does not vote until a majority of its list, itself included, has responded ({@code VotingRight}). On a new directory,
- * it also waits until each initial member has responded once ({@code Admission}). The responses may show that:
+ * it also waits until each initial member has responded with that list ({@code Admission}). The responses may show that:
  * <ul>
  * <li>A peer remembers an earlier start of this member. The disk was lost, and the member needs a repair ({@code LossCheck}).
  * <li>A peer runs the group without this member. The member stops with {@code AlreadyBegunException} ({@code ReportedGroup}).
@@ -77,7 +77,7 @@ import java.lang.System.Logger.Level;
  * <h2>Limits</h2>
  * The checks need evidence. A second group can still arise if all members of the list start with {@code NEW} on empty disks.
  * One empty disk is enough for a list of one member, so D must be started with {@code JOIN} after it loses its disk. A second
- * group can also arise from a false declaration, or from two lists without a common member.
+ * group can also arise from a false declaration, or from two lists whose common members nobody waits for.
  * The Helm chart has nobody to choose between {@code NEW} and {@code JOIN}, and adds a stricter rule: see {@code FoundingRules}.
  *
  * <p>ADR 38 has the alternatives, and docs/spec/Founding.tla the model. This class handles tombstones and losses; on a blank

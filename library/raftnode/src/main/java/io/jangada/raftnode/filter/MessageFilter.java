@@ -105,7 +105,7 @@ public final class MessageFilter {
                 || (now.has(Fact.HAS_OLD_LOG) && message instanceof Message.AppendRequest)) {
             return Reason.AWAITS_REPAIR;
         }
-        if ((isVote || isPreVote) && now.has(Fact.SENDER_FOUNDED_APART)) {
+        if ((isVote || isPreVote) && now.has(Fact.LIST_DISPUTED)) {
             return Reason.OTHER_MEMBER_LIST;
         }
         return isVote && !now.has(Fact.SENDER_ANSWERED) ? Reason.NOT_CHECKED : null;

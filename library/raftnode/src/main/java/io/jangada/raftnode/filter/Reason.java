@@ -21,7 +21,7 @@ public enum Reason {
     UNPROVEN_HISTORY,
     /** This member has lost data, and takes nothing before its demotion is committed and its old data is set aside. */
     AWAITS_REPAIR,
-    /** The sender has founded the group with other members. The majorities of two lists need not overlap. */
+    /** The sender or a running voter has founded the group with other members. The majorities of two lists need not overlap. */
     OTHER_MEMBER_LIST,
     /** The sender has not checked this member for lost data. It may be the only peer that knows of a loss. */
     NOT_CHECKED,

@@ -50,8 +50,8 @@ public record Situation(Fence.Terms terms, AppliedMembership members, EntryId la
         SENDER_CONFIRMS_LIST,
         /** The sender's answer has named other voters, or none although this member has asked twice. */
         SENDER_DENIES_LIST,
-        /** The sender has founded the group with other members, and neither has a committed entry. */
-        SENDER_FOUNDED_APART
+        /** The sender or a running voter has founded the group with other members. Neither this member nor the sender has a commit. */
+        LIST_DISPUTED
     }
 
     boolean has(Fact fact) {

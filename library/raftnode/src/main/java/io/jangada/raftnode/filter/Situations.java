@@ -46,7 +46,7 @@ public record Situations(ReportedGroup own, Supplier<BasicStatus> coreStatus, Lo
         maybeAdd(facts, Fact.SENDER_ANSWERED, right.hasAnswerOf(sender));
         maybeAdd(facts, Fact.SENDER_CONFIRMS_LIST, list.isConfirmedBy(sender));
         maybeAdd(facts, Fact.SENDER_DENIES_LIST, list.isDeniedBy(sender));
-        maybeAdd(facts, Fact.SENDER_FOUNDED_APART, list.hasOtherList(sender));
+        maybeAdd(facts, Fact.LIST_DISPUTED, list.isListDisputed(sender));
         return new Situation(own.fence().terms(), status.membership(), core.last(),
                 core.hardState().commit(), ledger.log(sender, own), facts);
     }

@@ -106,23 +106,26 @@ public final class LossDetection {
     public ReportedGroup newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
             Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
             Bindings bindings, Supplier<BasicStatus> core) {
+        LongPredicate hasCommitted = peer -> Generations
+                .isPastStart(ledger.lastReport(peer, group.id()).durable());
         VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
                 (level, event, _) -> group.level(level, event), losses, bindings,
                 peers::isAccepted, peer -> witnesses.knowsMissingRun(peer) || peers.isTooOld(peer),
                 scope::covers, new Admission(directory, start, () -> group.status().membership(),
                         () -> core.get().hardState(), () -> core.get().applied(),
-                        peers::isAccepted, peer -> ledger.isJoining(peer, group.id())));
+                        peers::isAccepted, hasCommitted));
         Fence fence = new Fence(group, start.log().term(),
                 () -> right.state() == VotingRight.State.LOST_DATA
                         && Generations.isEmptyStart(core.get().last()));
-        LongPredicate isCommitKnown = peer -> Generations
-                .isPastStart(ledger.lastReport(peer, group.id()).durable())
+        LongPredicate isCommitKnown = peer -> hasCommitted.test(peer)
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
         var rejoin = new Rejoin(group, effects, bindings);
         return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
-                new FirstEntries(group, inbox, right, isCommitKnown),
-                new OtherHistories(group, inbox, fence, right, bindings, ledger, witnesses, peers),
+                new FirstEntries(group, inbox, right, isCommitKnown,
+                        peer -> peers.isConnected(peer) && ledger.hasOwnLog(peer, group.id())),
+                new OtherHistories(group, inbox, fence, right, bindings, ledger, witnesses, peers,
+                        core),
                 new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));
     }
 

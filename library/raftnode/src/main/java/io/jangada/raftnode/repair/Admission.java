@@ -27,8 +27,9 @@ import java.util.function.Supplier;
  * <p><b>The rule:</b> a new directory votes only after <em>each</em> voter has answered it once, or the log has admitted it. In the example,
  * A and B wait for C, whose answer reveals their losses. No timeout replaces an answer, but {@code RaftHost.declareNew} does.
  *
- * <p>An answer counts for all groups of the directory, because a host remembers a peer's run for all groups. While this member has no
- * entries, the voter must have started the group. Otherwise it could later bootstrap the group with other members.
+ * <p>An answer counts for all groups of the directory, because a host remembers a peer's run for all groups. Until the group has committed
+ * an entry, the voter must have founded it with the same members. Otherwise it could answer the founders of a second list too
+ * (docs/spec/FirstLists.tla).
  *
  * <p>The log admits a member by its repair, or by a promotion. So a member that is no voter needs only the answers of a majority: a leader
  * promotes it once it has reported no loss, and has caught up.
@@ -43,7 +44,7 @@ public final class Admission {
     private final Supplier<HardState> hardState;
     private final LongSupplier appliedIndex;
     private final LongPredicate isAccepted;
-    private final LongPredicate isJoining;
+    private final LongPredicate hasCommitted;
     /** The peers that have answered this start of the group. */
     private final Set<Long> responders = new HashSet<>();
     /** The peers whose answers have overtaken their introductions, or whose releases are too old. */
@@ -52,21 +53,23 @@ public final class Admission {
     private volatile Electorate named = new Electorate(0, Set.of());
     /** Up to this index, the log may have changes of members that an answer has left out. */
     private long votersIndex;
+    /** Whether this member has a committed entry, or a peer that agrees with its list has one. */
+    private boolean hasBegun;
 
     /**
      * @param isAccepted whether a peer has shown a release that this member talks to
-     * @param isJoining whether a peer has started the group, and has no log of it
+     * @param hasCommitted whether a peer reports a committed entry of the group
      */
     public Admission(NewDirectory directory, VotingRight.Start start,
             Supplier<AppliedMembership> membership, Supplier<HardState> hardState,
-            LongSupplier appliedIndex, LongPredicate isAccepted, LongPredicate isJoining) {
+            LongSupplier appliedIndex, LongPredicate isAccepted, LongPredicate hasCommitted) {
         this.hardState = hardState;
         this.appliedIndex = appliedIndex;
         this.directory = directory;
         this.start = start;
         this.membership = membership;
         this.isAccepted = isAccepted;
-        this.isJoining = isJoining;
+        this.hasCommitted = hasCommitted;
         group = start.config().group();
     }
 
@@ -81,9 +84,11 @@ public final class Admission {
             named = voters;
         }
         boolean hasRecordedThisRun = !answer.known().equals(Run.NONE);
-        boolean mayFoundApart = directory.waits(group) && voters == null && !isJoining.test(peer)
-                && !Generations.isPastStart(new EntryId(log.term(), log.commit()));
-        if (hasRecordedThisRun && !mayFoundApart) {
+        Electorate own = membership.get().electorate();
+        boolean agrees = voters != null && (voters.equals(own) || voters.index() > own.index());
+        hasBegun |= (agrees && hasCommitted.test(peer))
+                || Generations.isPastStart(new EntryId(log.term(), log.commit()));
+        if (hasRecordedThisRun && (agrees || hasBegun || !directory.waits(group))) {
             unaccepted.add(peer);
             storeAnswers();
         }

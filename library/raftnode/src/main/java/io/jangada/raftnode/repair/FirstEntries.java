@@ -33,14 +33,20 @@ public final class FirstEntries {
     private final Inbox inbox;
     private final VotingRight right;
     private final LongPredicate isCommitKnown;
+    private final LongPredicate isRunning;
     private final Map<Long, Verdict> verdicts = new ConcurrentHashMap<>(2);
     /** By peer, the other founders that it has named. Replaced by the node loop, read by any thread. */
     private volatile Map<Long, Electorate> otherLists = Map.of();
     /** Written and read by the network's threads. */
     private volatile boolean isConfirmed;
 
-    /** @param isCommitKnown whether this member or the given peer has a committed entry; thread-safe */
-    public FirstEntries(Group group, Inbox inbox, VotingRight right, LongPredicate isCommitKnown) {
+    /**
+     * @param isCommitKnown whether this member or the given peer has a committed entry; thread-safe
+     * @param isRunning whether a peer is connected, and has its log of the group; thread-safe
+     */
+    public FirstEntries(Group group, Inbox inbox, VotingRight right, LongPredicate isCommitKnown,
+            LongPredicate isRunning) {
+        this.isRunning = isRunning;
         this.isCommitKnown = isCommitKnown;
         this.group = group;
         this.inbox = inbox;
@@ -66,17 +72,23 @@ public final class FirstEntries {
         }
     }
 
-    /** Whether {@code peer} has founded the group with other members than this member, and no commit has decided that (docs/spec/FirstVotes.tla). */
-    public boolean hasOtherList(long peer) {
-        return otherLists.containsKey(peer) && !isCommitKnown.test(peer);
+    /**
+     * Whether the lists of founders differ, and no commit of this member or of {@code peer} has decided that. Either that peer has another
+     * list (docs/spec/FirstVotes.tla), or a running voter has one, and may be elected with it (docs/spec/FirstLists.tla).
+     */
+    public boolean isListDisputed(long peer) {
+        Map<Long, Electorate> others = otherLists;
+        return !others.isEmpty() && !isCommitKnown.test(peer)
+                && (others.containsKey(peer) || group.status().confState().voters().stream()
+                        .anyMatch(voter -> others.containsKey(voter) && isRunning.test(voter)));
     }
 
     /** Explains why this founder exchanges no votes with a peer. */
     public Optional<String> explainOtherList() {
         return new TreeMap<>(otherLists).entrySet().stream()
-                .filter(other -> hasOtherList(other.getKey())).findFirst()
+                .filter(other -> !isCommitKnown.test(other.getKey())).findFirst()
                 .map(other -> ("member %x bootstrapped the group with the voters %s, but this member bootstrapped"
-                        + " it with %s, so they do not vote for each other. "
+                        + " it with %s, so this member takes no part in the first election. "
                         + adviceWithoutLeader())
                         .formatted(other.getKey(), new TreeSet<>(other.getValue().voters()),
                                 group.status().confState().voters()));

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
+import io.jangada.raft.BasicStatus;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
@@ -15,9 +17,12 @@ import io.jangada.raftnode.state.Inbox;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -34,10 +39,17 @@ import java.util.stream.Collectors;
  * </ul>
  * If each of the two lacks a run that the other has recorded, they exchange no messages at all. Both then report two histories.
  *
- * <p>Belongs to the node loop; any thread may call the methods that only read.
+ * <p>Equal IDs prove no common history: an older copy has the group's ID, and older groups all have the ID 0. So a member also ignores a
+ * leader that has committed another entry in the place of a committed one. A snapshot shows no such entry. So it must wait until the leader
+ * has this member's answer, which may reveal the leader's loss.
+ *
+ * <p>Belongs to the node loop; any thread may call {@link #mayFollow} and the methods that only read.
  */
 public final class OtherHistories {
     private static final Logger LOGGER = System.getLogger(OtherHistories.class.getName());
+
+    /** This member's log and a peer's, by the IDs of their {@link Binding}s. */
+    private record Logs(long ownId, long peer, long peerId) {}
 
     private final Group group;
     private final Inbox inbox;
@@ -47,12 +59,17 @@ public final class OtherHistories {
     private final PromiseLedger ledger;
     private final Witnesses witnesses;
     private final Peers peers;
+    private final Supplier<BasicStatus> core;
+    /** The leaders whose committed entries contradict this member's. Only a repair ends that, and changes one of the logs' IDs. */
+    private final Set<Logs> diverged = ConcurrentHashMap.newKeySet();
     private boolean hasLogged;
     /** The last leader whose message this member has dropped. Written by the node loop, read by any thread. */
     private volatile long ignoredLeader;
 
     public OtherHistories(Group group, Inbox inbox, Fence fence, VotingRight right,
-            Bindings bindings, PromiseLedger ledger, Witnesses witnesses, Peers peers) {
+            Bindings bindings, PromiseLedger ledger, Witnesses witnesses, Peers peers,
+            Supplier<BasicStatus> core) {
+        this.core = core;
         this.group = group;
         this.inbox = inbox;
         this.fence = fence;
@@ -74,6 +91,43 @@ public final class OtherHistories {
 
     /** Whether this member may take {@code sent} from a {@code leader} or a candidate. */
     public boolean mayFollow(long leader, Message sent) {
+        return idsAgree(leader, sent) && (right.hasLoss() || entriesAgree(leader, sent));
+    }
+
+    private boolean entriesAgree(long leader, Message sent) {
+        BasicStatus own = core.get();
+        long commit = own.hardState().commit();
+        if (!fence.isOwn(sent.term())
+                || !Generations.isPastStart(new EntryId(own.last().term(), commit))) {
+            return true;
+        }
+        if (sent instanceof Message.AppendRequest append
+                && termUpTo(Math.min(commit, append.commit()), append) > own.last().term()) {
+            diverged.add(logsOf(leader));
+        }
+        return !hasDiverged(leader) && !(sent instanceof Message.InstallSnapshot offer
+                && offer.snapshot().index() > commit && report(leader).asks());
+    }
+
+    /* The highest term that the message shows for an entry up to the index; 0 if it shows none. */
+    private static long termUpTo(long index, Message.AppendRequest append) {
+        long count = Math.min(index - append.previous().index(), append.entries().size());
+        if (count < 0) {
+            return 0;
+        }
+        return count == 0 ? append.previous().term() : append.entries().get((int) count - 1).term();
+    }
+
+    private boolean hasDiverged(long peer) {
+        return !diverged.isEmpty() && !right.hasLoss() && report(peer).loss() == null
+                && diverged.contains(logsOf(peer));
+    }
+
+    private Logs logsOf(long peer) {
+        return new Logs(bindings.ownLogId(), peer, report(peer).logId());
+    }
+
+    private boolean idsAgree(long leader, Message sent) {
         HistoryId own = own();
         if (!own.isCommitted()) {
             // A leader with another ID must replace this member's entry. Equal terms would let it stay.
@@ -143,6 +197,9 @@ public final class OtherHistories {
 
     /** Handles a report of {@code peer} about the group. */
     void reportedBy(long peer) {
+        if (fence.isOwn(report(peer).durable())) {
+            right.receiveCommit(peer, report(peer).durable());
+        }
         if (includes(peer) || isDisputed(peer)) {
             maybeLog();
         }
@@ -185,7 +242,8 @@ public final class OtherHistories {
         SortedMap<Long, HistoryId> others = new TreeMap<>();
         for (long peer : ledger.reporters(group.id())) {
             if (peers.isConnected(peer)
-                    && (includes(peer) || isDisputed(peer) || isIgnoredLeader(peer))) {
+                    && (includes(peer) || isDisputed(peer) || isIgnoredLeader(peer)
+                            || hasDiverged(peer))) {
                 others.put(peer, report(peer).history());
             }
         }
@@ -210,7 +268,9 @@ public final class OtherHistories {
     /** Describes the problem for an operator; empty if there is none. */
     public Optional<String> explain() {
         String others = byPeer().entrySet().stream()
-                .map(peer -> "member %x has history %s".formatted(peer.getKey(), peer.getValue()))
+                .map(peer -> peer.getValue().equals(own())
+                        ? "member %x has committed different entries".formatted(peer.getKey())
+                        : "member %x has history %s".formatted(peer.getKey(), peer.getValue()))
                 .collect(Collectors.joining(", "));
         return others.isEmpty()
                 ? Optional.empty()

@@ -93,9 +93,10 @@ public final class PromiseLedger {
         return known == null ? UNKNOWN : known.about(group);
     }
 
-    /** Whether {@code peer} has started {@code group}, and reports no log of it. */
-    public boolean isJoining(long peer, long group) {
-        return of(peer).reports(group) && lastReport(peer, group).durable().index() == 0;
+    /** Whether the current run of {@code peer} reports a log of {@code group}, and no loss. Any thread. */
+    public boolean hasOwnLog(long peer, long group) {
+        GroupReport report = lastReport(peer, group);
+        return hasReport(peer, group) && report.durable().index() > 0 && report.loss() == null;
     }
 
     /** Whether the current run of {@code peer} reports about {@code group}. Any thread. */

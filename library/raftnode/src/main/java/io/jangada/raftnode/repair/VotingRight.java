@@ -92,6 +92,8 @@ public final class VotingRight {
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
     private final Set<Long> warned = new HashSet<>();
+    /** The peers that have reported a commit beyond the log of this start, and no later term. */
+    private final Set<Long> ahead = new HashSet<>();
     /** The newest electorate in a peer's answer that includes this member. */
     private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
@@ -451,7 +453,7 @@ public final class VotingRight {
         // Once this member has reported that it votes, a late answer may name promises of this very start.
         boolean isLate = votes() && answered.contains(peer);
         boolean isProven = !isLate && !hasRecovered && !isShortfallKnown
-                && promise.compareTo(start.log()) > 0;
+                && (promise.compareTo(start.log()) > 0 || isHiddenByOwnTerms(peer, promise));
         if (isProven) {
             isShortfallKnown = true;
             lost("peer %x saw this member at term %s and index %s, but the member restarted with only term %s and index %s"
@@ -462,6 +464,22 @@ public final class VotingRight {
         admission.receiveAnswer(peer, answer);
         advance();
         return isProven && !mayHaveGivenUp(promise);
+    }
+
+    /** Takes the term and the commit index that {@code peer} reports for this generation. */
+    void receiveCommit(long peer, EntryId durable) {
+        if (durable.term() <= start.log().term() && durable.index() > start.log().index()) {
+            ahead.add(peer);
+        }
+    }
+
+    /*
+     * An only voter on an older copy raises its term at each start, and so overtakes its promises. But nobody commits without it, so the
+     * peer's commit still shows the loss. The promise alone does not: a later leader may have replaced those entries.
+     */
+    private boolean isHiddenByOwnTerms(long peer, EntryId promise) {
+        boolean startedAlone = isAlone() && membership.get().index() <= start.log().index();
+        return startedAlone && ahead.contains(peer) && promise.index() > start.log().index();
     }
 
     /* A destroyed group leaves a term without a log, and a destroyed creation may lower the term. Neither says anything about the disk. */

@@ -66,9 +66,9 @@ class MessageFilterTest {
             heartbeat       | SENDER_MAY_PROVE_LOSS            | drop unproven-history
             first-entries   | SENDER_MAY_PROVE_LOSS empty LIST_CONFIRMED | pass
             acknowledgement | SENDER_MAY_PROVE_LOSS            | pass
-            campaign        | SENDER_FOUNDED_APART             | drop other-member-list
-            pre-vote        | SENDER_FOUNDED_APART             | drop other-member-list
-            append          | SENDER_FOUNDED_APART             | pass
+            campaign        | LIST_DISPUTED             | drop other-member-list
+            pre-vote        | LIST_DISPUTED             | drop other-member-list
+            append          | LIST_DISPUTED             | pass
             campaign        | -SENDER_ANSWERED                 | drop not-checked
             vote            | -SENDER_ANSWERED                 | drop not-checked
             pre-vote        | -SENDER_ANSWERED                 | pass

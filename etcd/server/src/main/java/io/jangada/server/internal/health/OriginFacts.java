@@ -37,8 +37,10 @@ public record OriginFacts(Origin own, Map<String, Origin> rivals,
                         .map(rival -> ", but the former member at " + rival.getKey()
                                 + " is still running in a cluster that was " + rival.getValue()),
                 new TreeMap<>(otherHistories).entrySet().stream()
-                        .map(peer -> ", but its peer %s has the history %x".formatted(peer.getKey(),
-                                peer.getValue())))
+                        .map(peer -> ", but its peer " + peer.getKey()
+                                + (peer.getValue() == own.history()
+                                        ? " has committed different entries"
+                                        : " has the history " + Long.toHexString(peer.getValue()))))
                 .map(otherSide -> twoOrigins(ownSide + otherSide)).toList();
     }
 
