@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpecClassesTest {
     @ParameterizedTest
     @ValueSource(strings = {"Recovery", "LossScope", "Founding", "RecoveryInPlace", "Binding",
-        "Witness", "FirstEntries", "FirstLists", "Promotion", "Directories", "OlderPeers", "Volumes"})
+        "Witness", "FirstEntries", "FirstLists", "Promotion", "Directories", "OlderPeers",
+        "Volumes"})
     void eachActionNamesAClassOfTheLibrary(String name) throws IOException {
         String spec = Files.readString(Checkout.ROOT.resolve("docs/spec/" + name + ".tla"));
         List<String> files = Checkout.files(Checkout.ROOT.resolve("library")).stream()

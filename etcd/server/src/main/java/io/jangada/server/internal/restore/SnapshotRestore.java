@@ -43,7 +43,8 @@ public final class SnapshotRestore {
     private static final String MEMBER = "member";
     /** The files of a log that no member has used. A start adds the member's record. */
     private static final Pattern OF_AN_UNUSED_LOG = Pattern
-            .compile("LOCK|next\\.tmp|histories(\\.next)?|[0-9a-f]{16}\\.wal|[0-9a-f]{16}-[0-9a-f]{16}\\.segments");
+            .compile(
+                    "LOCK|next\\.tmp|histories(\\.next)?|[0-9a-f]{16}\\.wal|[0-9a-f]{16}-[0-9a-f]{16}\\.segments");
 
     private final ServerConfig config;
     private final RevisionBump bump;
