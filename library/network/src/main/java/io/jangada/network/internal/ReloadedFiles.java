@@ -21,6 +21,9 @@ public final class ReloadedFiles<T> {
         T load() throws E;
     }
 
+    /** The stamp of a pipe. Its time changes when it is written, but it gives its content only once. */
+    private static final String PIPE = "pipe";
+
     private final List<Path> files;
     private final Loader<T, ?> loader;
     private List<String> stamps;
@@ -55,6 +58,10 @@ public final class ReloadedFiles<T> {
             return Optional.empty();
         }
         try {
+            if (now.contains(PIPE)) {
+                throw new IOException(files.get(now.indexOf(PIPE))
+                        + " is a pipe, which cannot be read again: restart to use the changed files");
+            }
             latest = loader.load();
             stamps = now;
             refusal = "";
@@ -77,8 +84,10 @@ public final class ReloadedFiles<T> {
     private static String stamp(Path file) {
         try {
             var now = Files.readAttributes(file, BasicFileAttributes.class);
-            return now.size() + " " + now.lastModifiedTime().to(TimeUnit.NANOSECONDS) + " "
-                    + now.fileKey();
+            return now.isOther()
+                    ? PIPE
+                    : now.size() + " " + now.lastModifiedTime().to(TimeUnit.NANOSECONDS) + " "
+                            + now.fileKey();
         } catch (IOException _) {
             return "";
         }

@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,8 +31,7 @@ public final class ReloadingClientContext extends SslContext {
         this.onRefusal = onRefusal;
         List<Path> files = Stream.of(authority, certificate, key).filter(name -> !name.isEmpty())
                 .map(Path::of).toList();
-        boolean canReadAgain = files.stream().allMatch(Files::isRegularFile); // A pipe gives its content only once.
-        contexts = new ReloadedFiles<>(canReadAgain ? files : List.of(),
+        contexts = new ReloadedFiles<>(files,
                 () -> ClientContext.of(authority, certificate, key, takesEveryone));
     }
 
