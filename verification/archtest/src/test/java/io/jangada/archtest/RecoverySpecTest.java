@@ -469,6 +469,28 @@ class RecoverySpecTest {
                 .contains("Invariant NoFalseLoss is violated");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"EventsMax = 2", "EventsMax = 0, ChainsMax = 3"})
+    void clonesHarmNoBackupChain(String bounds) throws Exception {
+        assertThat(check("Chains", with(model("Chains.cfg"), bounds))).contains(HOLDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            run;       ChainsMax = 2;                NoChainMixesRuns
+            name;      ChainsMax = 2;                NamesAreUnique
+            stop;      ChainsMax = 2;                LatestHidesNoLiveBackup
+            compare;   ChainsMax = 2;                LatestHasAllWrites
+            grown;     ChainsMax = 2;                LatestHidesNoLiveBackup
+            period;    ChainsMax = 2;                NoDeletionHarms
+            followers; EventsMax = 0, ChainsMax = 3; NoDeletionHarms
+            last;      ChainsMax = 2;                NoDeletionHarms
+            """)
+    void backupChainsNeedEachGuard(String guard, String bounds, String broken) throws Exception {
+        assertThat(check("Chains", without(with(model("Chains.cfg"), bounds), guard)))
+                .contains("Invariant " + broken + " is violated");
+    }
+
     private static String model(String file) throws IOException {
         return Files.readString(spec().resolve(file));
     }
