@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ public final class Changes
     public static final long LAG_MAX = 20_000;
     static final int MEMORY_BYTES_MAX = 2 << 20;
     static final long SPOOL_BYTES_MAX = 4L << 30;
+    /** The releases of etcd before 3.4.34 and 3.5.16. */
+    private static final Pattern HIDES_DELETIONS = Pattern
+            .compile("3\\.(4\\.([12]?\\d|3[0-3])|5\\.(\\d|1[0-5]))(\\D.*)?");
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(50);
     /** Parsed events take several times their length. etcd would split a long response on request, but too slowly. */
     public static final int MESSAGE_BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 8, 0,
@@ -100,6 +104,11 @@ public final class Changes
         if (lag > LAG_MAX && !side.isJangada()) {
             throw new NeedsSnapshot("the " + follower + " is " + lag + " revisions behind");
         }
+    }
+
+    /** Whether a watch that lags behind {@code side} lacks the deletions of a revision at which the cluster has compacted. */
+    public static boolean mayHideDeletions(Side side) {
+        return !side.isJangada() && HIDES_DELETIONS.matcher(side.status().getVersion()).matches();
     }
 
     /** Watches the revisions that follow {@code revision}. */

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster, with a connection to one of its members. For one thread. */
@@ -57,6 +59,8 @@ public final class Side {
     private final LongSupplier nanos;
     /** The voters that answered at the last connection, and follow the leader of {@link #member}. */
     private List<Login> members = List.of();
+    /** All voters that answered, whichever leader they follow. */
+    private List<Login> answered = List.of();
     /** By endpoint: one line for each voter that follows another leader. */
     private Map<String, String> splitWarnings = Map.of();
 
@@ -88,6 +92,7 @@ public final class Side {
     public Side fork() {
         Side fork = copy();
         fork.members = members;
+        fork.answered = answered;
         fork.splitWarnings = splitWarnings;
         fork.member = member;
         fork.connectionRun = connectionRun;
@@ -145,6 +150,7 @@ public final class Side {
 
     /* Both halves of a split cluster have the same ID, but each has its own history. */
     private void keepFollowersOf(long leader, List<Login> voters) {
+        answered = List.copyOf(voters);
         String own = member().endpoint();
         Map<Boolean, List<Login>> byLeader = voters.stream().collect(Collectors.partitioningBy(
                 one -> one.status().getLeader() == leader || one.endpoint().equals(own)));
@@ -158,6 +164,51 @@ public final class Side {
                                 + " has just held an election, it is split into two clusters."
                                 + " Stop the one that you do not want to keep",
                         (first, _) -> first, LinkedHashMap::new));
+    }
+
+    /** Throws if two endpoints have one member ID, but different runs. One of them then runs on a copy of the other's disk. */
+    public void requireOneProcessPerMember() {
+        Map<Long, Login> first = new HashMap<>();
+        for (Login one : answered) {
+            long id = one.status().getHeader().getMemberId();
+            Login twin = first.putIfAbsent(id, one);
+            if (twin != null
+                    && Stream.of(twin, one).flatMap(login -> runAt(login).stream()).distinct()
+                            .count() > 1) {
+                throw Calls.notYet(twin.endpoint() + " and " + one.endpoint()
+                        + " are two processes with the member ID " + GoText.id(id)
+                        + ", so one runs on a copy of the other's disk. Stop the copy, or remove it from --endpoints");
+            }
+        }
+    }
+
+    /** Whether the voters that answered follow different leaders: after a split brain, or for a moment after an election. */
+    public boolean hasSeveralLeaders() {
+        return answered.stream().mapToLong(one -> one.status().getLeader()).filter(id -> id != 0)
+                .distinct().count() > 1;
+    }
+
+    /** Turns to the leader of a member that has one of the {@code known} runs. Earlier lists win. Throws if no member has one. */
+    public void stayWith(List<List<Long>> known) {
+        Map<Long, Login> byRun = new HashMap<>();
+        answered.stream().filter(one -> one.status().getLeader() != 0)
+                .forEach(one -> runAt(one).ifPresent(run -> byRun.put(run, one)));
+        long leader = known.stream().flatMap(List::stream).filter(byRun::containsKey).findFirst()
+                .map(byRun::get)
+                .orElseThrow(() -> Calls.notYet("the members of the " + name
+                        + " follow different leaders, and none has run since the backup's end. Unless an"
+                        + " election has just ended, list only the cluster that you want to keep in --endpoints"))
+                .status().getLeader();
+        member = answered.stream().filter(one -> one.status().getLeader() == leader)
+                .max(Comparator.comparing(Login::leads)).orElseThrow();
+        keepFollowersOf(leader, answered);
+        runs = Set.of();
+    }
+
+    private Optional<Long> runAt(Login login) {
+        Side there = fork();
+        there.member = login;
+        return there.run();
     }
 
     /** The lines about the voters that this object ignores, because they follow another leader. */
