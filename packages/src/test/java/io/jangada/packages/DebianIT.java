@@ -107,8 +107,8 @@ class DebianIT {
             member.stop();
             assertThat(member.log()).contains("\"name\":\"edited\"",
                     "kept: /var/lib/jangada jangada 700",
-                    "kept: /var/lib/jangada/member jangada",
-                    "kept: /opt/my backups/chain-000001 jangada 700");
+                    "kept: /var/lib/jangada/member jangada")
+                    .containsPattern("kept: /opt/my backups/chain-\\d+001 jangada 700");
         }
     }
 
@@ -123,7 +123,7 @@ class DebianIT {
             assertThat(member.beside(UPGRADE)).endsWith("the next version\n");
 
             assertThat(backup.await(metrics + "/metrics"))
-                    .contains("jangada_backup_restorable_chain 1");
+                    .containsPattern("jangada_backup_restorable_chain [1-9]");
             backup.stop();
         }
     }

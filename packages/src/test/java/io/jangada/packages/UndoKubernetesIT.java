@@ -165,8 +165,9 @@ class UndoKubernetesIT {
     }
 
     private static boolean hasSnapshot(Path dest) {
-        String[] files = dest.resolve("chain-000001").toFile().list();
-        return files != null && Stream.of(files).anyMatch(name -> name.endsWith(".manifest.gz"));
+        return Stream.ofNullable(dest.toFile().listFiles()).flatMap(Stream::of)
+                .flatMap(chain -> Stream.ofNullable(chain.list())).flatMap(Stream::of)
+                .anyMatch(name -> name.endsWith(".manifest.gz"));
     }
 
     private static String run(ControlPlane plane, String words) {

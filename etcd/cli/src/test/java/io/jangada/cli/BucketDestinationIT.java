@@ -154,7 +154,7 @@ class BucketDestinationIT extends DestinationContract {
                 program.stop();
             }
             assertThat(program.start(backup, List.of("list", url, ca)).exits(0))
-                    .contains("chain 1");
+                    .containsPattern("chain \\d+001 of");
             assertThat(program.start(backup,
                     List.of("verify", url, "--s3-endpoint=" + server().url(),
                             "--s3-region=eu-west-1"))
@@ -177,7 +177,7 @@ class BucketDestinationIT extends DestinationContract {
             ChainFiles files = new ChainFiles(destination, new Progress(_ -> {}));
             Polling.until(() -> "revision " + revision + " in " + url, Polling.PATIENCE, () -> {
                 try {
-                    return files.chain(1, 0).last().orElseThrow().header()
+                    return files.chains().getFirst().last().orElseThrow().header()
                             .getRevision() == revision;
                 } catch (IOException failed) {
                     throw new UncheckedIOException(failed);

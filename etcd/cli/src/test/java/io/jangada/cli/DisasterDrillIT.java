@@ -131,7 +131,7 @@ class DisasterDrillIT {
         assertThat(lost).isLessThanOrEqualTo(LAG);
         assertThat(IntStream.range(0, count)
                 .filter(number -> !all.getKvs(number).equals(keyValue(number)))).isEmpty();
-        assertThat(report).contains("reached revision " + (count + 1) + " of chain 1");
+        assertThat(report).containsPattern("reached revision " + (count + 1) + " of chain \\d+001");
         assertThat(report)
                 .contains("bumped the revision to " + (all.getHeader().getRevision() - bump) + " ");
         assertThat(all.getHeader().getRevision()).isGreaterThan(count + 1_000_000_000L);

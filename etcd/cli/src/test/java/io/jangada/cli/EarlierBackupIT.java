@@ -42,10 +42,10 @@ class EarlierBackupIT {
         Release second = earlierBegins ? Release.THIS_BUILD : earlier;
         try (OneMember member = OneMember.jangada(folder)) {
             backUp(first, member, "saved a snapshot");
-            backUp(second, member, "continuing chain 1");
-            backUp(first, member, "continuing chain 1");
+            backUp(second, member, "continuing chain ");
+            backUp(first, member, "continuing chain ");
 
-            assertThat(dest.resolve("chain-000002")).doesNotExist();
+            assertThat(dest.toFile().list()).hasSize(1);
             for (Release release : List.of(first, second)) {
                 assertThat(output(release, "verify")).contains("the backup is intact");
                 assertRestores(release, member);

@@ -70,7 +70,8 @@ class LargeBackupIT {
             backup.stop();
             System.out.println(backup.output()
                     + timed("list", () -> cluster.jangada("backup", "list", "dest").exits(0)));
-            assertThat(backup.output()).contains("writing chain-").doesNotContain("chain 2");
+            assertThat(backup.output()).contains("writing chain-")
+                    .containsOnlyOnce("beginning chain");
             cluster.destroy();
 
             assertThat(timed("restore",
@@ -99,7 +100,7 @@ class LargeBackupIT {
                 backup.stop();
                 withoutMillis += cpuMillisOfPuts(cluster, channel, WINDOW_PUTS);
                 backup.restart();
-                backup.says("continuing chain 1");
+                backup.says("continuing chain ");
                 cpuMillisOfPuts(cluster, channel, WINDOW_PUTS / 2); // The backup catches up.
                 withMillis += cpuMillisOfPuts(cluster, channel, WINDOW_PUTS / 2);
                 System.out.println("CPU time so far: " + withMillis + " ms with a backup, "

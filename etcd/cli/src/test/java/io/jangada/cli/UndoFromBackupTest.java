@@ -188,7 +188,7 @@ class UndoFromBackupTest {
                     .contains("nothing was written", "--allow-gaps");
             assertThat(scene.keys()).isEmpty();
             assertThat(scene.undo(0, backup, "--at=4", "--yes", "--chain=1", "--allow-gaps"))
-                    .contains("warning: backup chain 1", "put back 2 keys");
+                    .contains("warning: backup chain ", "put back 2 keys");
             assertThat(scene.keys()).containsExactly("/a/0=old", "/a/1=old");
         }
     }

@@ -87,8 +87,8 @@ record Backups(Release release, Terminal terminal, Cluster cluster) {
         release.verify("restore the newest snapshot to three members, after a failed restore", 3,
                 "a");
         assertThat(cluster.checkedRevision()).isGreaterThan(1_000_000_000);
-        assertThat(terminal.run(IN_BACKUP_POD + "ls /backups/jangada/chain-000002"))
-                .contains(".manifest.gz");
+        assertThat(terminal.run(IN_BACKUP_POD + "ls -R /backups/jangada"))
+                .containsPattern("(?s)chain-\\d+002:.*\\.manifest\\.gz");
     }
 
     void restoreAnEarlierChain(long revision) throws Exception {

@@ -69,6 +69,23 @@ public final class Chain {
                 .map(FileName::number).collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** The files with lower numbers than {@code cut}. The oldest come first, because the locks of a bucket expire in this order. */
+    public List<FileName> filesBefore(long cut) {
+        return sizes.keySet().stream().filter(file -> file.number() < cut)
+                .sorted(Comparator.comparingLong(FileName::number).thenComparing(FileName::kind))
+                .toList();
+    }
+
+    /** The size of all listed files. */
+    public long bytes() {
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The lowest number of any listed file. */
+    public long firstNumber() {
+        return sizes.keySet().stream().mapToLong(FileName::number).min().orElse(1);
+    }
+
     /** The highest number of any listed file. */
     public long lastNumber() {
         return sizes.keySet().stream().mapToLong(FileName::number).max().orElse(0);
@@ -280,7 +297,7 @@ public final class Chain {
     /** The missing segments and the {@link #damage}, in words. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        long expected = sizes.keySet().stream().mapToLong(FileName::number).min().orElse(1);
+        long expected = firstNumber();
         for (long present : LongStream.concat(LongStream.of(lastNumber() + 1),
                 sizes.keySet().stream().filter(file -> file.kind() == Kind.SEGMENT)
                         .mapToLong(FileName::number))

@@ -20,13 +20,17 @@ import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Reads and writes the files of chains. Each read checks its file, and each write reads it back. Thread-safe. */
 public record ChainFiles(Destination destination, Progress progress) {
+    private static final String FORGOTTEN = "forgotten";
+
     /** Lists all chains, the oldest first. */
     public List<Chain> chains() throws IOException {
         return chainsAfter(-1);
@@ -51,6 +55,31 @@ public record ChainFiles(Destination destination, Progress progress) {
     /** Lists the files of one chain, from the number {@code first} on. */
     public Chain chain(long number, long first) throws IOException {
         return new Chain(this, number, Listing.of(destination, number, first));
+    }
+
+    /** The chains that the operator has deleted on purpose. */
+    public Set<Long> forgotten() throws IOException {
+        return destination.files(FORGOTTEN, "").keySet().stream()
+                .flatMap(name -> FileName.chainOf(name).stream()).collect(Collectors.toSet());
+    }
+
+    /** Deletes all files of {@code chain}, and first records that they are not lost. Idempotent. */
+    public void forget(Chain chain) throws IOException {
+        if (!forgotten().contains(chain.number())) {
+            destination.create(FORGOTTEN + "/" + FileName.folder(chain.number()),
+                    out -> out.write('\n'));
+        }
+        destination.deleteUnfinished(FileName.folder(chain.number()));
+        delete(chain.filesBefore(Long.MAX_VALUE));
+    }
+
+    /** Deletes {@code files}. A batch can fail in part, so the last file goes last: a chain's last segment shows whose files are left. */
+    public void delete(List<FileName> files) throws IOException {
+        if (!files.isEmpty()) {
+            List<String> names = files.stream().map(FileName::toString).toList();
+            destination.deleteAll(names.subList(0, names.size() - 1));
+            destination.delete(names.getLast());
+        }
     }
 
     public Segment segment(FileName file) throws IOException {

@@ -2,6 +2,9 @@
 package io.jangada.backup.chain;
 
 import io.jangada.api.internal.BackupHeader;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -11,6 +14,10 @@ import java.util.stream.Stream;
 /** The name of a file of a chain. A snapshot and its manifest have the number of the segment that they follow. */
 public record FileName(long chain, long number, Kind kind) {
 
+    /** The last three digits of a chain's number count the chains. The digits before them are the time at which the chain began. */
+    private static final long COUNT_LIMIT = 1_000;
+    private static final DateTimeFormatter BEGINNING = DateTimeFormatter
+            .ofPattern("yyMMddHHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern FOLDER = Pattern.compile("chain-(\\d{6}|[1-9]\\d{6,17})");
     private static final Pattern FILE = Pattern.compile("(\\d{12})(\\..+)");
 
@@ -42,6 +49,20 @@ public record FileName(long chain, long number, Kind kind) {
     static Optional<Long> chainOf(String folder) {
         return Optional.of(FOLDER.matcher(folder)).filter(Matcher::matches)
                 .map(parts -> Long.parseLong(parts.group(1)));
+    }
+
+    /**
+     * The number of the chain that follows chain {@code last}, which is 0 in an empty destination. The time keeps it unique even if the
+     * destination was emptied, so that old files can be put back.
+     */
+    public static long nextChain(long last, Instant now) {
+        return Math.max(last + 1,
+                Long.parseLong(BEGINNING.format(now)) * COUNT_LIMIT + (last + 1) % COUNT_LIMIT);
+    }
+
+    /** The chain's count, which a user may type instead of its number. */
+    public static long shortNumber(long chain) {
+        return chain % COUNT_LIMIT;
     }
 
     /** The folder of a chain. */

@@ -2,7 +2,7 @@
 /**
  * The files of a continuous backup, and the moments that they cover (ADR 39). Each object belongs to one thread, and blocks it.
  *
- * <p>In format version 1, each chain is a directory {@code chain-NNNNNN} with these gzip files:
+ * <p>In format version 1, each chain is a directory {@code chain-NUMBER} with these gzip files:
  * <ul>
  * <li>{@code N.segment.gz} holds a batch of revisions (a {@code BackupSegment}), and the SHA-256 of the previous segment.
  * <li>{@code N.snapshot.db.gz} is a full snapshot from a member, taken after segment N.
@@ -12,6 +12,8 @@
  *
  * <p>A segment or manifest consists of a four-byte format version, a message of backup.proto, and the SHA-256 of both. Each segment has the
  * retention record, so that record survives if an external job deletes older files.
+ *
+ * <p>A file {@code forgotten/chain-NUMBER} records that the operator has deleted that chain on purpose.
  */
 @NullMarked
 package io.jangada.backup.chain;

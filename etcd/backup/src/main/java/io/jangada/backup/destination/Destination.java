@@ -63,6 +63,11 @@ public interface Destination extends AutoCloseable {
      */
     void create(String name, Content content) throws IOException;
 
+    /** Whether {@link #create} is atomic here. To find out, a store may write the same bytes to the small file {@code existing} again. */
+    default boolean refusesToReplace(String existing) throws IOException {
+        return true;
+    }
+
     /** Deletes a file if it exists. A folder goes with its last file. */
     void delete(String name) throws IOException;
 

@@ -10,6 +10,8 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.Users;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.chain.Lineage;
+import io.jangada.backup.chain.ReadableEnds;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.identity.Doubt;
 import io.jangada.backup.identity.Identities;
@@ -26,16 +28,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
  * Decides whether a chain is the past of a running cluster. For the thread that owns the {@link Side}.
  *
- * <p>Only the content proves that. If a member has run since the chain's end, the short comparison of the {@link Tail} is enough. Otherwise
- * the cluster must also have the chain's {@linkplain Identities identity}, and the keys and users of its end. That full comparison reads as
- * much as a restore, but needs no preparation that a crash could prevent. A recorded HashKV would not do: each compaction changes it.
+ * <p>If a member has run since the chain's end, the short comparison of the {@link Tail} is enough. Otherwise nobody may append to the chain.
+ * An undo may still read it, if the cluster has the chain's {@linkplain Identities identity}, and the keys and users of its end. That full
+ * comparison reads as much as a restore. A recorded HashKV would not do: each compaction changes it.
  *
  * <p>The full comparison also runs if the Raft term or index has fallen, or if the short one cannot decide. That happens if the last
  * event is a compacted deletion, if a snapshot is ahead of the segments, or if release 0.6.0 or earlier wrote the last revision. The full
@@ -48,38 +49,33 @@ public final class HistoryProof {
     private final Side cluster;
     private final ChainFiles files;
     private final Path tempDir;
-    private final ComparisonRetries retries;
-
-    private interface Proof {
-        Optional<Doubt> doubt(BackupHeader last, Tail.Match match) throws IOException;
-    }
 
     /** A proof holds only for the connection that {@code cluster} has at that time. */
     public HistoryProof(Side cluster, ChainFiles files, Path tempDir) {
-        this(cluster, files, tempDir, new ComparisonRetries(0));
-    }
-
-    /** While {@code retries} last, a comparison throws its I/O error, and the caller tries again. Afterwards the error is a doubt. */
-    public HistoryProof(Side cluster, ChainFiles files, Path tempDir, ComparisonRetries retries) {
         this.cluster = cluster;
         this.files = files;
         this.tempDir = tempDir;
-        this.retries = retries;
     }
 
     /** Empty if the cluster's next revisions belong to {@code chain}, or if its end is compacted without a sign of a rollback. */
     public Optional<Doubt> doubtToAppend(Chain chain) throws IOException {
-        return doubt(chain, Identities::doubt, (last, match) -> {
-            // A snapshot can be ahead of the segments, and so of their tail.
-            boolean isProved = match == Tail.Match.EQUAL
-                    && Witness.endRevision(chain).orElse(0L) <= last.getRevision();
-            if (isProved) {
-                return Optional.empty();
-            }
-            return cluster.compactRevision() > last.getRevision()
-                    ? fallenLog(last)
-                    : compare(chain);
-        });
+        BackupHeader last = chain.last().orElseThrow().header();
+        Optional<Doubt> doubt = cluster.hasRunSince(last.getRunsList())
+                ? Identities.doubt(last, cluster)
+                : Optional.of(Doubt.NO_RUN);
+        if (doubt.isPresent()) {
+            return doubt;
+        }
+        Tail.Match match = compareTail(last);
+        if (match == Tail.Match.DIFFERENT) {
+            return Optional.of(Doubt.OTHER_KEYS);
+        }
+        // A snapshot can be ahead of the segments, and so of their tail.
+        if (match == Tail.Match.EQUAL
+                && Witness.endRevision(chain).orElse(0L) <= last.getRevision()) {
+            return Optional.empty();
+        }
+        return cluster.compactRevision() > last.getRevision() ? fallenLog(last) : compare(chain);
     }
 
     /**
@@ -88,12 +84,45 @@ public final class HistoryProof {
      * @param all the chains in DEST
      */
     public Optional<Doubt> doubtAsPast(Chain chain, List<Chain> all) throws IOException {
-        return doubt(chain, Identities::doubtAtAnyEndpoint, (last, match) -> {
-            if (match == Tail.Match.EQUAL) {
-                return Optional.empty();
+        Optional<BackupHeader> last = chain.last().map(Segment.Link::header);
+        try {
+            return last.isEmpty()
+                    ? Optional.of(Doubt.NO_SNAPSHOT)
+                    : doubtAsPast(chain, last.get(), Lineage.of(all, ReadableEnds.of(all)));
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                throw failed;
             }
-            return hasDivergedSuccessor(last, all) ? Optional.of(Doubt.DIVERGED) : fallenLog(last);
-        });
+            return Optional.of(Doubt.NO_PERMISSION);
+        }
+    }
+
+    private Optional<Doubt> doubtAsPast(Chain chain, BackupHeader last, Lineage lineage)
+            throws IOException {
+        Optional<Doubt> doubt = Identities.doubt(last, cluster)
+                .filter(found -> found != Doubt.OTHER_ENDPOINTS);
+        if (doubt.isPresent()) {
+            return doubt;
+        }
+        // The full comparison cannot replace this one: it misses the keys that were deleted again, such as locks.
+        Tail.Match match = compareTail(last);
+        if (match != Tail.Match.UNKNOWN) {
+            return match == Tail.Match.EQUAL ? Optional.empty() : Optional.of(Doubt.OTHER_KEYS);
+        }
+        // The backup has compared the cluster with this chain when it began a later one. A compaction may now hide what it saw.
+        List<BackupHeader> later = lineage.ends().values().stream()
+                .filter(end -> end.getChain() > chain.number()
+                        && cluster.hasRunSince(end.getRunsList()))
+                .toList();
+        if (cluster.hasRunSince(last.getRunsList())) {
+            return later.stream().anyMatch(end -> end.getDivergedChain() >= chain.number())
+                    ? Optional.of(Doubt.DIVERGED)
+                    : fallenLog(last);
+        }
+        return cluster.compactRevision() > last.getRevision()
+                && later.stream().anyMatch(end -> lineage.before(end).containsKey(chain.number()))
+                        ? Optional.empty()
+                        : compare(chain);
     }
 
     /* This evidence outlasts a compaction. */
@@ -103,19 +132,6 @@ public final class HistoryProof {
                 : Optional.empty();
     }
 
-    /* The backup may have seen a difference that a compaction now hides. */
-    private boolean hasDivergedSuccessor(BackupHeader last, List<Chain> all) throws IOException {
-        for (Chain later : all) {
-            if (later.number() > last.getChain() && later.last().map(Segment.Link::header)
-                    .filter(end -> end.getDivergedChain() >= last.getChain()
-                            && cluster.hasRunSince(end.getRunsList()))
-                    .isPresent()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */
     public Tail.Match compareTail(BackupHeader last) {
         Tail.Match match = Tail.of(last).compareWith(cluster);
@@ -123,34 +139,6 @@ public final class HistoryProof {
                 || Identities.hasFallenSince(last, cluster))
                         ? Tail.Match.UNKNOWN
                         : match;
-    }
-
-    private Optional<Doubt> doubt(Chain chain,
-            BiFunction<BackupHeader, Side, Optional<Doubt>> identity, Proof duringRun)
-            throws IOException {
-        Optional<BackupHeader> last = chain.last().map(Segment.Link::header);
-        if (last.isEmpty()) {
-            return Optional.of(Doubt.NO_SNAPSHOT);
-        }
-        try {
-            Optional<Doubt> doubt = identity.apply(last.get(), cluster);
-            if (doubt.isPresent()) {
-                return doubt;
-            }
-            // The full comparison cannot replace this one: it misses the keys that were deleted again, such as locks.
-            Tail.Match match = compareTail(last.get());
-            if (match == Tail.Match.DIFFERENT) {
-                return Optional.of(Doubt.OTHER_KEYS);
-            }
-            return cluster.hasRunSince(last.get().getRunsList())
-                    ? duringRun.doubt(last.get(), match)
-                    : compare(chain);
-        } catch (StatusRuntimeException failed) {
-            if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
-                throw failed;
-            }
-            return Optional.of(Doubt.NO_PERMISSION);
-        }
     }
 
     private Optional<Doubt> compare(Chain chain) throws IOException {
@@ -164,18 +152,18 @@ public final class HistoryProof {
         }
         Optional<Witness> witness = witness(end.get());
         return witness.isPresent()
-                ? witness.get().doubt(chain)
+                ? witness.get().doubt(chain.number())
                 : Optional.of(cluster.compactRevision() > end.get()
                         ? Doubt.COMPACTED
                         : Doubt.NOT_COMPARED);
     }
 
     /**
-     * Reads the cluster's half of a comparison, which works while DEST fails. Empty if the cluster lacks {@code revision}, or cannot send it.
+     * Reads the cluster's half of a comparison. Empty if the cluster lacks {@code revision}, or cannot send it.
      *
      * @throws StatusRuntimeException only if the member is unavailable. A read that always fails must not stop the backup
      */
-    public Optional<Witness> witness(long revision) {
+    private Optional<Witness> witness(long revision) {
         try {
             UserReader users = new UserReader(cluster,
                     () -> Download.of(cluster, tempDir, files.progress()));
@@ -183,8 +171,7 @@ public final class HistoryProof {
                     .map(keys -> new Witness(files, tempDir, revision, keys, users.all(),
                             cluster.isEtcd34()
                                     ? HistoryProof::withoutPasswords
-                                    : UnaryOperator.identity(),
-                            retries));
+                                    : UnaryOperator.identity()));
         } catch (StatusRuntimeException failed) {
             cluster.revision(); // Fails if the connection is lost. The next one may succeed.
             return unread(Calls.text(failed));

@@ -5,7 +5,6 @@ import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.Users;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.ChainFiles;
-import io.jangada.backup.chain.DamagedFileException;
 import io.jangada.backup.chain.Span;
 import io.jangada.backup.identity.Doubt;
 import io.jangada.backup.restore.Catalog;
@@ -25,77 +24,44 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** A cluster's keys at one revision as a digest, and its users soon after. A later compaction does not affect it. Thread-safe. */
-public final class Witness {
+final class Witness {
     private final ChainFiles files;
     private final Path tempDir;
     private final long revision;
     private final KeyDigest keys;
     private final Users users;
     private final UnaryOperator<Users> comparable;
-    private final ComparisonRetries retries;
 
     /** @param comparable leaves the part of the users on which all members agree */
     Witness(ChainFiles files, Path tempDir, long revision, KeyDigest keys, Users users,
-            UnaryOperator<Users> comparable,
-            ComparisonRetries retries) {
+            UnaryOperator<Users> comparable) {
         this.files = files;
         this.tempDir = tempDir;
         this.revision = revision;
         this.keys = keys;
         this.users = comparable.apply(users);
         this.comparable = comparable;
-        this.retries = retries;
     }
 
-    /** Empty if {@code chain} ends with this content. Reads only DEST, and leaves the identity to the caller. */
-    public Optional<Doubt> doubt(Chain chain) throws IOException {
-        Optional<Long> end = endRevision(chain);
-        if (end.isEmpty()) {
-            return Optional.of(Doubt.NO_SNAPSHOT);
-        }
-        if (end.get() != revision) {
-            return notCompared(chain,
-                    "the backup and the cluster are at different revisions. The backup ends at revision "
-                            + end.get() + ", but the cluster was read"
-                            + " at revision " + revision);
-        }
-        return compare(chain);
-    }
-
-    /** Like {@link #doubt}, but the chain's segments may have passed this revision. The caller must compare the later ones. */
-    public Optional<Doubt> doubtUpToRevision(Chain chain) throws IOException {
-        return chain.last().filter(last -> last.header().getRevision() > revision).isPresent()
-                ? compare(chain)
-                : doubt(chain);
-    }
-
-    private Optional<Doubt> compare(Chain chain) throws IOException {
-        try (PastState state = Catalog.of(files, new Moments(Clock.systemUTC()), chain.number())
+    /** Empty if {@code chain} has this content. Reads only DEST, and leaves the identity to the caller. */
+    Optional<Doubt> doubt(long chain) {
+        try (PastState state = Catalog.of(files, new Moments(Clock.systemUTC()), chain)
                 .fetch(new Moment.AtRevision(revision), tempDir)) {
             KeyDigest stored = new KeyDigest();
             state.forEachKey(stored::add);
-            retries.reset();
             if (!stored.matches(keys)) {
                 return Optional.of(Doubt.OTHER_KEYS);
             }
             return continues(comparable.apply(state.users()))
                     ? Optional.empty()
                     : Optional.of(Doubt.OTHER_USERS);
-        } catch (DamagedFileException | CommandFailure lasting) {
-            return notCompared(chain, FileErrors.message(lasting));
-        } catch (IOException | UncheckedIOException failed) {
-            if (!Thread.currentThread().isInterrupted() && retries.tryAcquire()) {
-                throw new IOException(
-                        "cannot compare backup chain " + chain.number() + " with the cluster yet: "
-                                + FileErrors.message(failed),
-                        failed);
-            }
+        } catch (IOException | UncheckedIOException | CommandFailure failed) {
             return notCompared(chain, FileErrors.message(failed));
         }
     }
 
     /** The chain's highest revision, which a snapshot can have before any segment; empty if no snapshot restores the end. */
-    public static Optional<Long> endRevision(Chain chain) throws IOException {
+    static Optional<Long> endRevision(Chain chain) throws IOException {
         return chain.spans().stream().map(Span::end)
                 .filter(end -> end.getNumber() == chain.lastNumber())
                 .map(BackupHeader::getRevision).max(Comparator.naturalOrder());
@@ -113,12 +79,12 @@ public final class Witness {
     }
 
     /* A chain that can never be read must not stop the backup, so this is a doubt and no failure. */
-    private Optional<Doubt> notCompared(Chain chain, String cause) {
+    private Optional<Doubt> notCompared(long chain, String cause) {
         if (Thread.currentThread().isInterrupted()) {
             throw Calls.interrupted();
         }
         files.progress().say(
-                "warning: cannot compare backup chain " + chain.number() + " with the cluster: "
+                "warning: cannot compare backup chain " + chain + " with the cluster: "
                         + cause);
         return Optional.of(Doubt.NOT_COMPARED);
     }

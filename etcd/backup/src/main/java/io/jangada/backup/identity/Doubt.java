@@ -10,6 +10,8 @@ public enum Doubt {
     /** Release 0.5.0 wrote the whole chain. */
     NO_IDENTITY(
             "no member shows that it has run since the chain's end, and the chain does not identify its source"),
+    /** Only a member that has kept running tells the original from a copy of its disks. */
+    NO_RUN("no member is known to have run since the chain's end"),
     /** A copy runs elsewhere, or the membership has changed since the last segment. */
     OTHER_MEMBERS("the members have other IDs or URLs"),
     /** A copy can advertise the URLs of the original. */
@@ -43,7 +45,8 @@ public enum Doubt {
     public boolean isDivergence() {
         return switch (this) {
             case BEHIND, OTHER_ORIGIN, OTHER_LOG, OTHER_KEYS, DIVERGED, OTHER_USERS -> true;
-            case OTHER_CLUSTER, NO_IDENTITY, OTHER_MEMBERS, OTHER_ENDPOINTS, NO_SNAPSHOT, COMPACTED,
+            case OTHER_CLUSTER, NO_IDENTITY, NO_RUN, OTHER_MEMBERS, OTHER_ENDPOINTS, NO_SNAPSHOT,
+                    COMPACTED,
                     NO_PERMISSION, NOT_COMPARED ->
                 false;
         };

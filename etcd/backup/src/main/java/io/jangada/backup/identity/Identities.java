@@ -7,15 +7,22 @@ import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupSource;
 import io.jangada.api.internal.StandbyState;
+import io.jangada.server.internal.cluster.Origin;
 import io.jangada.toolclient.reader.MemberList;
 import io.jangada.toolclient.reader.Side;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads the identity of a running cluster. No call reads values or adds a log entry, so each round can afford them. Stateless. */
+/**
+ * Reads the identity of a running cluster, and compares it with a chain's. No call reads values or adds a log entry, so each round can
+ * afford them. Stateless.
+ *
+ * <p>An equal identity proves nothing: a copy of the disks at the same addresses has it too. So does a restored etcd, once its term and its
+ * log have caught up. Puts alone cannot make it catch up, but lease grants can.
+ */
 public final class Identities {
     private static final int STATUS_TRIES_MAX = 10;
 
@@ -31,7 +38,11 @@ public final class Identities {
                 .setIndexMin(indexMin).setIndexMax(after.getRaftIndex())
                 .setTerm(after.getRaftTerm());
         MemberList.of(side).members().forEach(member -> source.addMembers(hash(member)));
-        side.client().endpoints().forEach(endpoint -> source.addEndpoints(hash(endpoint)));
+        // Once all members have answered, a further endpoint is not this cluster's. A copy may start there.
+        (side.answeringEndpoints().size() < source.getMembersCount()
+                ? side.client().endpoints()
+                : side.answeringEndpoints())
+                .forEach(endpoint -> source.addEndpoints(hash(endpoint)));
         if (side.isJangada()) {
             Optional.of(side.standby()).filter(StandbyState::hasOrigin).map(StandbyState::getOrigin)
                     .ifPresent(source::setOrigin);
@@ -39,26 +50,8 @@ public final class Identities {
         return source.build();
     }
 
-    /** The identity of {@code side} now, as a header to compare with those of a chain. */
-    public static BackupHeader present(Side side) {
-        BackupSource source = read(side);
-        // A proxy shows the run of any one member. So another run proves no election, and the content must decide.
-        Set<Long> runs = MemberList.of(side).isOfProxy() ? Set.of() : side.runs();
-        return BackupHeader.newBuilder().setCluster(side.clusterId())
-                .setRevision(source.getRevision()).addAllRuns(runs).setSource(source).build();
-    }
-
-    /** Why {@code side} may not be the source of {@code header}. An empty result does not prove equal content. */
+    /** Why {@code side} is not the source of {@code header}, even after a restart. An empty result does not prove equal content. */
     public static Optional<Doubt> doubt(BackupHeader header, Side side) {
-        return doubt(header, side, List.of());
-    }
-
-    /** Like {@link #doubt(BackupHeader, Side)}, for a command that may reach the cluster at other endpoints than the backup does. */
-    public static Optional<Doubt> doubtAtAnyEndpoint(BackupHeader header, Side side) {
-        return doubt(header, side, header.getSource().getEndpointsList());
-    }
-
-    private static Optional<Doubt> doubt(BackupHeader header, Side side, List<Long> moreEndpoints) {
         if (side.clusterId() != header.getCluster()) {
             return Optional.of(Doubt.OTHER_CLUSTER);
         }
@@ -68,9 +61,29 @@ public final class Identities {
         if (side.hasRunSince(header.getRunsList())) {
             return Optional.empty();
         }
-        BackupHeader.Builder present = present(side).toBuilder();
-        present.getSourceBuilder().addAllEndpoints(moreEndpoints);
-        return IdentityRule.doubt(header, present.build());
+        return header.hasSource()
+                ? doubt(header.getSource(), read(side))
+                : Optional.of(Doubt.NO_IDENTITY);
+    }
+
+    /* The endpoints come last, because a command other than "backup run" may use other ones. */
+    static Optional<Doubt> doubt(BackupSource then, BackupSource now) {
+        if (!Set.copyOf(then.getMembersList()).equals(Set.copyOf(now.getMembersList()))) {
+            return Optional.of(Doubt.OTHER_MEMBERS);
+        }
+        // Release 0.5.0 has an origin, but does not tell it. The log then decides, as it does for etcd.
+        boolean hasOrigins = then.hasOrigin() && now.hasOrigin();
+        if (hasOrigins && !Origin.agree(then.getOrigin(), now.getOrigin())) {
+            return Optional.of(Doubt.OTHER_ORIGIN);
+        }
+        // etcd needs a log entry for each revision, so writes never make up for the entries that a restore has dropped.
+        long entriesMin = hasOrigins ? 0 : Math.max(0, now.getRevision() - then.getRevision());
+        if (now.getTerm() < then.getTerm() || now.getIndexMax() < then.getIndexMin() + entriesMin) {
+            return Optional.of(Doubt.OTHER_LOG);
+        }
+        return Collections.disjoint(then.getEndpointsList(), now.getEndpointsList())
+                ? Optional.of(Doubt.OTHER_ENDPOINTS)
+                : Optional.empty();
     }
 
     /** Whether the term or the index of {@code side} is below that in {@code header}. Behind a proxy, the member may only lag. */

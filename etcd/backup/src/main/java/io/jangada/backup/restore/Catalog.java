@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The chains of a destination. It finds the one that has a moment, or refuses with the choices. */
@@ -36,7 +37,7 @@ public final class Catalog {
     /**
      * Lists the destination.
      *
-     * @param only the number of the one chain to use; 0 for all
+     * @param only the number of the one chain to use, or its {@linkplain FileName#shortNumber short form}; 0 for all
      * @throws CommandFailure if there is no such chain, or none at all
      */
     public static Catalog of(ChainFiles files, Moments moments, long only) throws IOException {
@@ -53,10 +54,17 @@ public final class Catalog {
                     + FileName.folder(1));
         }
         if (only != 0) {
-            throw CommandFailure.error(
-                    files.destination() + " has no chain number " + only
-                            + "; the available backup chains are "
-                            + all.stream().map(Chain::number).toList());
+            List<Chain> named = all.stream()
+                    .filter(chain -> FileName.shortNumber(chain.number()) == only).toList();
+            if (named.size() == 1) {
+                return new Catalog(files, moments, named);
+            }
+            throw CommandFailure.error(files.destination()
+                    + (named.isEmpty()
+                            ? " has no chain number "
+                            : " has several chains whose numbers end in ")
+                    + only + "; the available backup chains are "
+                    + all.stream().map(Chain::number).toList());
         }
         return new Catalog(files, moments, all);
     }
@@ -81,7 +89,15 @@ public final class Catalog {
      * @throws CommandFailure if the moment is ambiguous or not covered
      */
     public PastState fetch(Moment moment, Path tempDir) throws IOException {
-        Chain chain = chainOf(moment);
+        List<Chain> heads = chains.size() == 1 ? chains : ChainChoice.among(chains).heads();
+        if (heads.size() > 1) {
+            throw ambiguous(moment, moment instanceof Moment.Latest ? heads : chains);
+        }
+        return fetch(chainOf(moment), moment, tempDir);
+    }
+
+    /** Fetches the state at {@code moment} from the {@link #chainOf} that moment, for a caller that has checked the chain's history. */
+    public PastState fetch(Chain chain, Moment moment, Path tempDir) throws IOException {
         for (boolean isRetry = false;; isRetry = true) {
             Optional<Span> span = Coverage.findSpan(chain, moment);
             if (span.isEmpty()) {
@@ -103,7 +119,7 @@ public final class Catalog {
         }
     }
 
-    /** The chain that {@link #fetch} would read. It refuses the same moments. */
+    /** The only chain that has {@code moment}. DEST may also hold other histories. */
     public Chain chainOf(Moment moment) throws IOException {
         if (chains.size() == 1) {
             if (Coverage.findSpan(chains.getFirst(), moment).isEmpty()) {
@@ -111,38 +127,42 @@ public final class Catalog {
             }
             return chains.getFirst();
         }
-        ChainChoice choice = ChainChoice.among(chains);
-        List<Chain> found = choice.candidates(moment);
+        List<Chain> found = ChainChoice.among(chains).having(moment);
         if (found.isEmpty()) {
             throw notCovered(moment);
         }
         if (found.size() > 1) {
-            throw CommandFailure.error(
-                    moments.text(moment)
-                            + " is ambiguous, because the backup holds several chains of backup files with"
-                            + " different histories. Choose"
-                            + " a chain with --chain:",
-                    Stream.concat(choices(coverages(found)).stream(), choice.doubts().stream())
-                            .toList());
+            throw ambiguous(moment, found);
         }
-        files.progress().ifNews(List.of(choice.doubts()),
-                choice.doubts().stream().map(doubt -> "warning: " + doubt).toList());
         return found.getFirst();
+    }
+
+    private CommandFailure ambiguous(Moment moment, List<Chain> candidates) throws IOException {
+        return CommandFailure.error(moments.text(moment)
+                + " is ambiguous, because the backup's chains may hold different histories. Choose a chain with"
+                + " --chain, or delete the unwanted ones with \"backup forget\":",
+                Stream.concat(choices(coverages(candidates)).stream(),
+                        ChainChoice.among(chains).doubts().stream()).toList());
     }
 
     /** The chains that may have the latest state. If there are several, a restore needs {@code --chain}. */
     public List<Coverage> latest() throws IOException {
-        return coverages(ChainChoice.among(chains).candidates(new Moment.Latest()));
+        return coverages(ChainChoice.among(chains).heads());
     }
 
-    /** Prints a warning if a restore of the latest state needs {@code --chain}. */
+    /** The numbers of the chains that keep their last state until the operator deletes them. */
+    public Set<Long> kept() throws IOException {
+        return ChainChoice.among(chains).kept(moments.clock().millis());
+    }
+
+    /** Prints a warning if a restore needs {@code --chain}. */
     public void warnIfAmbiguous() throws IOException {
-        ChainChoice choice = ChainChoice.among(chains);
-        if (choice.candidates(new Moment.Latest()).size() > 1) {
+        List<String> doubts = ChainChoice.among(chains).doubts();
+        if (!doubts.isEmpty()) {
             files.progress().say(
-                    "warning: the chains of files in this backup may hold different histories. To restore the"
-                            + " latest state, you must pass --chain to choose one. Reason: "
-                            + String.join("; ", choice.doubts()));
+                    "warning: the chains in this backup may hold different histories. To restore, you"
+                            + " must pass --chain, or delete the unwanted chains with \"backup forget\". Reason: "
+                            + String.join("; ", doubts));
         }
     }
 

@@ -48,7 +48,7 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
         Promises promises = promises();
         List<BackupStart> starts = promises.starts();
         List<String> problems = new ArrayList<>();
-        promises.losses(starts).stream().filter(loss -> only == 0 || loss.chain() == only)
+        promises.unexpiredLosses().stream().filter(loss -> only == 0 || loss.chain() == only)
                 .map(Loss::text).forEach(problems::add);
         for (Coverage coverage : catalog.coverages()) {
             damage.getOrDefault(coverage.chain().number(), List.of()).stream()
@@ -71,10 +71,10 @@ public record Verification(ChainFiles files, Moments moments, Path tempDir) {
 
     /* A listing during retention can combine an old record with new deletions. So only a second listing shows a loss. */
     private Promises promises() throws IOException {
-        Promises first = new Promises(Inventory.read(files.chains()));
-        return first.losses(first.starts()).isEmpty()
+        Promises first = new Promises(Inventory.read(files.chains()), files.forgotten());
+        return first.unexpiredLosses().isEmpty()
                 ? first
-                : new Promises(Inventory.read(files.chains()));
+                : new Promises(Inventory.read(files.chains()), files.forgotten());
     }
 
     /* The files before the recorded start have expired, or the operator has accepted their loss. */

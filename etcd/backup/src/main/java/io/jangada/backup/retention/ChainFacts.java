@@ -4,6 +4,7 @@ package io.jangada.backup.retention;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.api.internal.BackupWriter;
+import io.jangada.backup.chain.Lineage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,10 +14,12 @@ import java.util.Set;
  * The facts about one chain that retention needs. Immutable.
  *
  * @param end the last intact segment; it has the number 0 if the chain is about to begin
+ * @param firstNumber the lowest number of any listed file
  * @param snapshots those with a readable manifest, the oldest first
  * @param complete the numbers of the snapshots that are listed with a manifest and all later segments, even if they are unreadable
  */
-public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Long> complete) {
+public record ChainFacts(BackupHeader end, long firstNumber, List<BackupHeader> snapshots,
+        Set<Long> complete) {
 
     /** The retention period if neither a flag nor the destination gives one. */
     public static final long DEFAULT_KEEP_MILLIS = Duration.ofDays(7).toMillis();
@@ -30,7 +33,7 @@ public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Lon
 
     /** The facts of a chain without snapshots. */
     public static ChainFacts of(BackupHeader end) {
-        return new ChainFacts(end, List.of(), Set.of());
+        return new ChainFacts(end, end.getNumber(), List.of(), Set.of());
     }
 
     public long number() {
@@ -49,9 +52,18 @@ public record ChainFacts(BackupHeader end, List<BackupHeader> snapshots, Set<Lon
     }
 
     /** Whether that command has neither stopped nor missed its heartbeat. */
-    boolean mayHaveWriter(long nowMillis) {
+    public boolean mayHaveWriter(long nowMillis) {
         return !writer().getHasStopped() && nowMillis
                 - endMillis() < writer().getHeartbeatMillis() + writer().getLagMillis();
+    }
+
+    /**
+     * Whether this chain needs no last state beside a later chain with this {@code link}. A restart links only a chain whose writer has
+     * stopped, or has begun the next chain itself. Only in the first case can the later chain be from a clone of the machine.
+     */
+    public boolean isReplacedBy(Lineage.Link link) {
+        return link == Lineage.Link.RUN
+                || (link == Lineage.Link.RESTART && !writer().getHasStopped());
     }
 
     /** Whether the chain's last writer has recorded its retention period. */

@@ -6,6 +6,7 @@ import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.DamagedFileException;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.chain.FileName.Kind;
+import io.jangada.backup.chain.Lineage;
 import io.jangada.backup.chain.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +32,11 @@ public record Inventory(List<ChainFacts> chains, Map<Long, String> unreadable) {
         unreadable = Map.copyOf(unreadable);
     }
 
+    /** Knows only the last segments. */
+    public static Inventory ofEnds(List<BackupHeader> ends) {
+        return new Inventory(ends.stream().map(ChainFacts::of).toList(), Map.of());
+    }
+
     /** Reads the manifests and the last segment of each chain. A chain without segments counts as missing. Blocks. */
     public static Inventory read(List<Chain> listed) throws IOException {
         List<ChainFacts> chains = new ArrayList<>();
@@ -39,7 +46,8 @@ public record Inventory(List<ChainFacts> chains, Map<Long, String> unreadable) {
             // An unreadable end may have a longer period, and newer history.
             if (last.isPresent() && chain.damage().stream().noneMatch(one -> one.isUnreadable()
                     && one.file().number() > last.get().header().getNumber())) {
-                chains.add(new ChainFacts(last.get().header(), snapshots(chain), complete(chain)));
+                chains.add(new ChainFacts(last.get().header(), chain.firstNumber(),
+                        snapshots(chain), complete(chain)));
             } else if (chain.files().keySet().stream()
                     .anyMatch(file -> file.kind() == Kind.SEGMENT)) {
                 unreadable.put(chain.number(), chain.problems().getLast());
@@ -86,7 +94,11 @@ public record Inventory(List<ChainFacts> chains, Map<Long, String> unreadable) {
                 unreadable);
     }
 
-    List<ChainFacts> ofCluster(long cluster) {
-        return chains.stream().filter(chain -> chain.end().getCluster() == cluster).toList();
+    /** The links among the readable chains. */
+    public Lineage lineage() {
+        return new Lineage(
+                chains.stream().collect(
+                        Collectors.toMap(ChainFacts::number, chain -> chain.end().getNumber())),
+                chains.stream().collect(Collectors.toMap(ChainFacts::number, ChainFacts::end)));
     }
 }

@@ -10,8 +10,8 @@ public record Loss(long chain, long fromMillis, long toMillis) {
         Instant end = Instant.ofEpochSecond(toMillis / 1_000 + 1);
         return "backup chain " + chain + " is missing history between "
                 + Instant.ofEpochSecond(fromMillis / 1_000) + " and " + end
-                + ", which is within the retention period. Put the missing files back. To accept the loss instead, restart"
-                + " \"backup run\" with --accept-loss-before "
+                + ", which is within the retention period. Put the missing files back. To accept the loss instead, delete the"
+                + " chain with \"backup forget\", or restart \"backup run\" with --accept-loss-before "
                 + end;
     }
 }

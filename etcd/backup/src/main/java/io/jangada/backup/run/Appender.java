@@ -6,14 +6,13 @@ import io.jangada.api.internal.BackupObservation;
 import io.jangada.api.internal.BackupRevision;
 import io.jangada.api.internal.BackupSegment;
 import io.jangada.api.internal.BackupWriter;
-import io.jangada.api.internal.Users;
 import io.jangada.backup.chain.Packing;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.destination.DestinationFullException;
-import io.jangada.backup.history.Witness;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
+import io.jangada.toolclient.reader.Changes;
 import io.jangada.toolclient.reader.Changes.Revision;
 import io.jangada.toolclient.reader.Continuity;
 import io.jangada.toolclient.reader.NeedsSnapshot;
@@ -42,12 +41,14 @@ final class Appender implements AutoCloseable {
     private final Job job;
     private final Watches watches;
     private final Backlog backlog;
-    private final Seams seams = new Seams();
     private Supplier<Set<Long>> runs = Set::of;
     /** The time without a connection to the source does not count. */
     private Duration recorded;
     private long recordedAtNanos;
     private boolean isStopping;
+    private boolean mayHideDeletions;
+    /** For a source that may hide deletions: the revisions up to this one arrived before any compaction at them. */
+    private long wholeRevision;
     private Segment.Link last;
     /** A retry must write the same bytes, because the failed try may have succeeded. */
     private @Nullable Segment unconfirmed;
@@ -62,8 +63,8 @@ final class Appender implements AutoCloseable {
         FAILED,
         /** Another command has written the next segment. */
         TAKEN,
-        /** The remaining rounds may belong to another history, or to a newer chain. */
-        UNPROVEN
+        /** The remaining rounds belong to a newer chain. */
+        REPLACED
     }
 
     Appender(Job job, Segment.Link last) {
@@ -79,15 +80,9 @@ final class Appender implements AutoCloseable {
     void follow(Side source, Supplier<Set<Long>> sourceRuns, Continuity continuity) {
         runs = sourceRuns;
         recordedAtNanos = System.nanoTime();
-        if (!hasSeams()) {
-            continuity.maybeReadTail(source, job.settings().tempDir());
-        }
+        continuity.maybeReadTail(source, job.settings().tempDir());
+        mayHideDeletions = Changes.mayHideDeletions(source);
         watches.follow(source, continuity);
-    }
-
-    /** The next connection continues the {@link #tip} only if the chain turns out to have the content of {@code witness} there. */
-    void addSeam(Witness witness) {
-        seams.add(backlog.count(), runs.get(), witness);
     }
 
     Segment.Link last() {
@@ -103,9 +98,9 @@ final class Appender implements AutoCloseable {
                 .setSource(backlog.identity()).clearRuns().addAllRuns(runs.get()).build();
     }
 
-    /** The leases as of the {@link #last} segment; empty unless this command has stored it, and the source is proved to continue it. */
+    /** The leases as of the {@link #last} segment; empty unless this command has stored it. */
     Optional<Map<Long, Long>> leases() {
-        return seams.count() == 0 ? backlog.storedLeases() : Optional.empty();
+        return backlog.storedLeases();
     }
 
     int waitingCount() {
@@ -118,18 +113,31 @@ final class Appender implements AutoCloseable {
     }
 
     boolean canFollowAgain() {
-        return !watches.continuity().isBroken() && !watches.isFull()
-                && seams.count() < Seams.COUNT_MAX;
+        return !watches.continuity().isBroken() && !watches.isFull();
     }
 
     /** Waits for the revisions of {@code round}, and queues it if it has found a change. Throws after a rollback. */
     void add(Round round, Side source) {
         awaitRevision(round.revision(), source);
         watches.continuity().confirm(source);
+        if (mayHideDeletions) {
+            requireWholeRevisions(source);
+        }
         backlog.add(round);
         long nowNanos = System.nanoTime();
         recorded = recorded.plusNanos(nowNanos - recordedAtNanos);
         recordedAtNanos = nowNanos;
+    }
+
+    /* Nothing shows whether a revision of this round arrived before or after its compaction. So that compaction counts as a gap. */
+    private void requireWholeRevisions(Side source) {
+        long received = watches.received();
+        long compacted = source.compactRevision();
+        if (compacted > Math.max(wholeRevision, last.header().getRevision())) {
+            throw new NeedsSnapshot("the source has compacted revision " + compacted + ", and "
+                    + source.product() + " may have hidden its deletions");
+        }
+        wholeRevision = received;
     }
 
     /** Throws if the watch has failed. */
@@ -163,8 +171,9 @@ final class Appender implements AutoCloseable {
     void unfollow() {
         watches.cancel();
         watches.continuity().end();
-        if (!watches.continuity().isBroken() && watches.received() > last.header().getRevision()) {
-            backlog.addUnobserved(watches.received());
+        long whole = mayHideDeletions ? wholeRevision : watches.received();
+        if (!watches.continuity().isBroken() && whole > last.header().getRevision()) {
+            backlog.addUnobserved(whole);
         }
     }
 
@@ -177,27 +186,12 @@ final class Appender implements AutoCloseable {
                                 .equals(watches.read(stored.getNumber()).events()));
     }
 
-    boolean hasSeen(Users users) {
-        return backlog.hasSeen(users);
-    }
-
-    boolean hasSeams() {
-        return seams.count() > 0;
-    }
-
-    /** Compares the seams that the chain has reached, and returns whether the next round continues it. */
-    boolean proveNextRound() throws IOException {
-        return seams.proveNextRound(job.files(), last.header().getChain());
-    }
-
     /** Continues after another command's segment, and drops the rounds that it covers. The caller has proved that it has this history. */
     void skipTo(Segment.Link other) {
         last = other;
         unconfirmed = null;
         recorded = Duration.ofMillis(other.header().getRecordedMillis());
-        int countBefore = backlog.count();
         backlog.skipTo(other.header());
-        seams.roundsStored(countBefore - backlog.count());
         watches.dropTo(other.header().getRevision());
     }
 
@@ -205,9 +199,6 @@ final class Appender implements AutoCloseable {
     Outcome flush() {
         try {
             while (backlog.count() > 0) {
-                if (!proveNextRound()) {
-                    return Outcome.UNPROVEN;
-                }
                 Segment next = unconfirmed == null
                         ? Segment.of(segment(backlog.first()))
                         : unconfirmed;
@@ -235,7 +226,6 @@ final class Appender implements AutoCloseable {
         watches.dropTo(last.header().getRevision());
         if (last.header().getRevision() >= backlog.first().revision()) {
             backlog.removeStored();
-            seams.roundsStored(1);
         }
         if (segment.content().hasObservation()) {
             job.status().stored(last.header());
@@ -246,7 +236,7 @@ final class Appender implements AutoCloseable {
         BackupHeader.Builder header = last.header().toBuilder().setNumber(last.next().number())
                 .setPrevious(last.sha256())
                 .setRecordedMillis(recorded.toMillis()).setSource(round.identity())
-                .clearRuns().addAllRuns(seams.earlierRuns().orElseGet(runs));
+                .clearRuns().addAllRuns(runs.get());
         BackupWriter.Builder writer = BackupWriter.newBuilder().setNumber(header.getNumber())
                 .setLagMillis(job.settings().lagMax().toMillis())
                 .setHeartbeatMillis(job.heartbeat().toMillis());

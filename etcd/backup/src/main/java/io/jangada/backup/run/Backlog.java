@@ -65,12 +65,6 @@ final class Backlog {
         rounds.add(Round.unobserved(last.getRevision(), seenMillis(), last.getSource()));
     }
 
-    /** Whether a waiting round has these users, or they are the last skipped ones. */
-    boolean hasSeen(Users users) {
-        return users.equals(skippedUsers) || rounds.stream().flatMap(round -> round.seen().stream())
-                .anyMatch(seen -> seen.getUsers().equals(users));
-    }
-
     /** The time of the source's last answer. */
     long seenMillis() {
         return Math.max(newest.timeMillis(), newest.sinceMillis());

@@ -9,8 +9,11 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.ChainFiles;
+import io.jangada.backup.chain.Lineage;
+import io.jangada.backup.chain.ReadableEnds;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.identity.Identities;
+import io.jangada.backup.retention.Inventory;
 import io.jangada.backup.run.Recorder.State;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.toolclient.connection.EtcdClient;
@@ -41,6 +44,8 @@ public final class Backup {
     private @Nullable NeedsSnapshot gap;
     /** Where this command has left a chain as its writer. */
     private @Nullable ChainEnd known;
+    /** The last segment of the last chain that this command has written, or stood by for. */
+    private BackupHeader left = BackupHeader.getDefaultInstance();
     private Deadline nextRound = Calls.deadline(Duration.ZERO);
     private boolean hasListed;
     private boolean hasLastRound;
@@ -111,6 +116,10 @@ public final class Backup {
         while (!isStopped()) {
             source.connect();
             source.userNames(); // Without the role root, no snapshot would ever succeed.
+            source.requireOneProcessPerMember();
+            if (source.hasSeveralLeaders()) {
+                source.stayWith(knownRuns());
+            }
             if (recorder == null) {
                 recorder = open(upkeep);
                 record(recorder);
@@ -128,9 +137,17 @@ public final class Backup {
         }
     }
 
+    /* The runs of this command's chain. At its start, those of each chain in DEST, the newest first. */
+    private List<List<Long>> knownRuns() throws IOException {
+        BackupHeader own = recorder == null ? left : recorder.tip();
+        return own.getChain() != 0
+                ? List.of(own.getRunsList())
+                : ReadableEnds.of(job.files().chains()).reversed().stream()
+                        .map(BackupHeader::getRunsList).toList();
+    }
+
     private Recorder open(Upkeep upkeep) throws IOException {
         Segment.Link last = lastSegment();
-        job.comparisonRetries().reset();
         BackupHeader header = last.header();
         boolean isNew = header.getNumber() == 0;
         job.say((isNew ? "beginning" : "continuing") + " chain " + header.getChain()
@@ -148,7 +165,7 @@ public final class Backup {
         List<Chain> chains = job.files().chains();
         boolean isNewcomer = !hasListed;
         hasListed = true;
-        ChainEnd end = ChainEnd.find(chains, source, job);
+        ChainEnd end = ChainEnd.find(chains, source, job, left);
         if (isNewcomer && mayWriterCloseGap(end)) {
             job.history().stoodByAtStart(end.last().header());
             job.say("waiting: another \"backup run\" process is writing backup chain "
@@ -163,28 +180,34 @@ public final class Backup {
             end = known; // Only the watch shows some gaps.
         }
         if (end.state() == ChainState.CURRENT) {
-            job.history().resume(end.last().header(), chains, source);
             return end.last();
         }
         if (end.state() != ChainState.NONE) {
             job.status().leftGap();
         }
+        return begin(end, chains);
+    }
+
+    private Segment.Link begin(ChainEnd end, List<Chain> chains) throws IOException {
+        List<BackupHeader> ends = ReadableEnds.of(chains);
         BackupHeader.Builder first = BackupHeader.newBuilder().setCluster(source.clusterId())
-                .setChain(chains.isEmpty() ? 1 : chains.getLast().number() + 1)
-                .setReason(end.reason())
+                .setChain(job.chainAfter()
+                        .applyAsLong(chains.isEmpty() ? 0 : chains.getLast().number()))
                 .setUsersStamp(Observer.userReader(job, source).stamp()).addAllRuns(source.runs())
-                .setRecordedMillis(end.last().header().getRecordedMillis())
-                .setSource(Identities.read(source)).setDivergedChain(end.divergedChain())
-                .setTimeMillis(job.nowMillis()).setRevision(source.revision());
-        job.history().inherit(first, chains);
+                .setRecordedMillis(
+                        ends.stream().mapToLong(BackupHeader::getRecordedMillis).max().orElse(0))
+                .setSource(Identities.read(source)).setTimeMillis(job.nowMillis())
+                .setRevision(source.revision());
+        end.describe(first, Lineage.of(chains, ends));
+        job.history().inherit(first, chains, Inventory.ofEnds(ends));
         return new Segment.Link(first.build(), ByteString.EMPTY);
     }
 
     /* A new chain would take the backup away from a live writer. */
     private boolean mayWriterCloseGap(ChainEnd end) {
         BackupHeader last = end.last().header();
-        return !new Takeover(last, job.nowMillis(), job.settings()).isDue()
-                && Identities.doubt(last, source).isEmpty()
+        return end.link() == Lineage.Link.RUN
+                && !new Takeover(last, job.nowMillis(), job.settings()).isDue()
                 && source.compactRevision() > last.getRevision();
     }
 
@@ -263,8 +286,9 @@ public final class Backup {
     private void leave(Recorder current) {
         known = current.isWriter()
                 ? new ChainEnd(gap == null ? ChainState.CURRENT : ChainState.GAP, current.last(),
-                        gap == null ? "" : Calls.text(gap))
+                        gap == null ? "" : Calls.text(gap), Lineage.Link.RUN)
                 : null;
+        left = current.last().header().getNumber() == 0 ? left : current.last().header();
         current.close();
         recorder = null;
         gap = null;

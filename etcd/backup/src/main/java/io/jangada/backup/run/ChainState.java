@@ -5,17 +5,17 @@ package io.jangada.backup.run;
 enum ChainState {
     /** Other clusters may have chains there. */
     NONE("DEST has no chain of this cluster"),
+    /** The source may also be a copy of the disks. */
+    RESTARTED("no member is known to have run since the last chain ended"),
     /** A new segment must not take the number of a lost one. */
     DAMAGED("the end of the last chain is damaged or missing"),
-    /** The revision has fallen. */
-    RESTORED("the source is behind the last chain, so it was restored or emptied"),
-    /** A restored source may have passed the chain's revision again. */
+    /** A VM that returns to a snapshot of its memory keeps its run. */
     UNPROVEN("the source may have another history than the last chain"),
     /** A time names at most one revision of a chain. */
     CLOCK_BACK("the clock has stepped back"),
     /** No watch can bring the next revision. */
     GAP("there is a gap after the last chain"),
-    /** A comparison has found the chain's content in the source. */
+    /** The source shares a run with the chain, and a comparison has found the chain's content in it. */
     CURRENT("the source continues the last chain");
 
     /** After a smaller step back, the chain's time stands still until the clock has caught up. */

@@ -3,6 +3,7 @@ package io.jangada.backup.run;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.internal.etcdfiles.SnapshotContent;
+import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Continuity;
 import io.jangada.toolclient.reader.Download;
@@ -14,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The source on the connections for which the chain is proved. For the upkeep's thread, unless a method says otherwise. */
@@ -22,12 +26,15 @@ final class Connection {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private final Job job;
-    private final Side side;
+    /** As of the last check of the endpoints. Written by the command's thread; each reader works on its own fork. */
+    private volatile Side members;
     private final Continuity continuity;
     /** The next connection, once it is proved to continue this one; empty if none will be. */
     private final CompletableFuture<Optional<Connection>> successor = new CompletableFuture<>();
-    /** Written by the upkeep's thread; read by the command's. */
-    private volatile Set<Long> runs;
+    /** For the command's thread. */
+    private Set<Long> runs;
+    /** For the command's thread; null unless a check of the endpoints is running. */
+    private @Nullable Future<Side> check;
     /** Written by the upkeep's thread; read by the command's. */
     private volatile boolean isOvertaken;
     private List<String> splitWarnings = List.of();
@@ -39,13 +46,13 @@ final class Connection {
     Connection(Job job, Side source, Tail start) {
         this.job = job;
         runs = source.runs();
-        side = source.fork();
+        members = source.fork();
         continuity = new Continuity(start);
         warnOfSplit();
     }
 
     Side side() {
-        return side;
+        return members.fork();
     }
 
     /** Any thread. */
@@ -53,7 +60,7 @@ final class Connection {
         return continuity;
     }
 
-    /** Any thread. */
+    /** For the command's thread. */
     Set<Long> runs() {
         return runs;
     }
@@ -72,20 +79,53 @@ final class Connection {
         successor.complete(Optional.ofNullable(next));
     }
 
-    void findRestartedMembers() {
-        side.findRestartedMembers();
-        runs = side.runs();
+    /**
+     * Asks all endpoints, and learns the runs of restarted members. For the command's thread, once a round. A member that does not answer
+     * must not delay the round, so a slow check ends in a later one.
+     *
+     * @throws StatusRuntimeException if two processes have one member ID, or the connection is lost
+     */
+    void checkEndpoints() {
+        if (check == null) {
+            Side side = side();
+            check = CompletableFuture.supplyAsync(() -> checked(side),
+                    task -> Thread.ofVirtual().name("backup-endpoints").start(task));
+        }
+        try {
+            check.get(job.settings().round().toNanos() / 4, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            return;
+        } catch (ExecutionException _) {
+            // The next line throws the cause.
+        } catch (InterruptedException _) {
+            throw Calls.interrupted();
+        }
+        members = Calls.await(check);
+        check = null;
+        runs = members.fork().runs();
         warnOfSplit();
     }
 
+    private Side checked(Side side) {
+        try {
+            side.findRestartedMembers();
+        } catch (CommandFailure stranger) {
+            job.failed("reach all members", stranger); // This connection still has the chain's cluster.
+        }
+        side.requireOneProcessPerMember();
+        side.runs();
+        return side;
+    }
+
     private void warnOfSplit() {
-        side.splitWarnings().stream().filter(line -> !splitWarnings.contains(line))
+        members.splitWarnings().stream().filter(line -> !splitWarnings.contains(line))
                 .forEach(job::say);
-        splitWarnings = side.splitWarnings();
+        splitWarnings = members.splitWarnings();
     }
 
     /** Fetches a snapshot, which {@link #provedRevision} must check. */
     Download download() {
+        Side side = side();
         Side sender = mayAskOtherMembers
                 ? SnapshotSource.preferringFollower(side)
                 : SnapshotSource.preferringSame(side);
@@ -115,18 +155,18 @@ final class Connection {
 
     private long prove(SnapshotContent snapshot) {
         long revision = snapshot.revision();
-        requireOneHistory(Tail.unknownAt(revision).plus(snapshot.events(revision)), side);
+        requireOneHistory(Tail.unknownAt(revision).plus(snapshot.events(revision)), side());
         if (!continuity.awaitRevision(revision, Calls.deadline(WAIT_MAX))) {
             throw Calls.notYet(
                     "the watch of the source has not reached the snapshot's revision " + revision);
         }
-        continuity.confirmTail(side);
+        continuity.confirmTail(side());
         return revision;
     }
 
     private void requireOneHistory(Tail events, Side member) {
         if (events.compareWith(member) == Tail.Match.DIFFERENT) {
-            continuity.confirmTail(side); // If the source itself has another history now, its chain must end.
+            continuity.confirmTail(side()); // If the source itself has another history now, its chain must end.
             mayAskOtherMembers = false;
             throw Calls.notYet(
                     "the member that sends the snapshot differs from the source at or before revision "

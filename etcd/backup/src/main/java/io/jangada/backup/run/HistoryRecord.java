@@ -1,22 +1,21 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.backup.run;
 
+import io.jangada.api.internal.BackupAncestry;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.DamagedFileException;
-import io.jangada.backup.chain.ReadableEnds;
+import io.jangada.backup.chain.Lineage;
 import io.jangada.backup.restore.Coverage;
 import io.jangada.backup.retention.ChainFacts;
 import io.jangada.backup.retention.Inventory;
-import io.jangada.backup.retention.Lineage;
+import io.jangada.backup.retention.Promises;
 import io.jangada.toolclient.reader.Progress;
-import io.jangada.toolclient.reader.Side;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides which retention record this command writes into its segments. Thread-safe: one lock. */
 final class HistoryRecord {
@@ -26,14 +25,12 @@ final class HistoryRecord {
     private final Progress progress;
     private boolean hasStoodBy;
     private String lastNotice = "";
-    private Proposal proposal = new Proposal(0, List.of(), List.of());
-    private Raise raise = new Raise(0, 0, 0);
+    private Proposal proposal = new Proposal(0, List.of(), List.of(),
+            BackupAncestry.getDefaultInstance());
 
     /** Applies only while the chain still has the starts {@code from}, because another command may have written meanwhile. */
-    private record Proposal(long chain, List<BackupStart> from, List<BackupStart> to) {}
-
-    /** A longer period from another chain. Applies only while the chain still has the period {@code fromMillis}. */
-    private record Raise(long chain, long fromMillis, long toMillis) {}
+    private record Proposal(long chain, List<BackupStart> from, List<BackupStart> to,
+            BackupAncestry ancestry) {}
 
     HistoryRecord(BackupSettings settings, Progress progress) {
         this.settings = settings;
@@ -53,15 +50,12 @@ final class HistoryRecord {
         }
     }
 
-    /** Completes the header with the number 0 of a new chain. Blocks while it reads the chains. */
-    void inherit(BackupHeader.Builder first, List<Chain> chains) throws IOException {
-        Inventory inventory = Inventory.read(chains);
-        first.setRetention(new Lineage(inventory, first.getCluster()).inheritedBy(first.build()));
-        long newestAncestor = first.getRetention().getAncestry().getLastSegmentsMap().keySet()
-                .stream().max(Long::compare).orElse(0L);
-        boolean isPeriodHidden = chains.stream()
-                .filter(chain -> chain.number() > newestAncestor
-                        && inventory.chain(chain.number()).isEmpty())
+    /** Gives the header with the number 0 of a new chain its starts, and the period that applies without {@code --keep}. */
+    void inherit(BackupHeader.Builder first, List<Chain> chains, Inventory ends) {
+        first.getRetentionBuilder().addAllStarts(new Promises(ends, Set.of()).inherited())
+                .setKeepMillis(inheritedKeepMillis(first.build(), ends));
+        long newestRead = ends.chains().stream().mapToLong(ChainFacts::number).max().orElse(0);
+        boolean isPeriodHidden = chains.stream().filter(chain -> chain.number() > newestRead)
                 .anyMatch(chain -> chain.files().size() > 1 || chain.damage().stream()
                         .anyMatch(DamagedFileException::isUnreadable));
         if (isPeriodHidden && settings.keep().isEmpty()) {
@@ -76,30 +70,19 @@ final class HistoryRecord {
         }
     }
 
-    /** Decides the period with which a chain continues after {@code last}. Blocks while it reads the ends of the other chains. */
-    void resume(BackupHeader last, List<Chain> chains, Side source) throws IOException {
-        if (settings.keep().isEmpty()) {
-            findLongerPeriod(last, chains, source);
-        }
-    }
-
-    private void findLongerPeriod(BackupHeader last, List<Chain> chains, Side source)
-            throws IOException {
-        Inventory inventory = new Inventory(
-                ReadableEnds.of(chains).stream().map(ChainFacts::of).toList(), Map.of());
-        chains.stream().map(Chain::number).filter(number -> inventory.chain(number).isEmpty())
-                .forEach(number -> progress
-                        .say("warning: ignoring the retention period of backup chain "
-                                + number
-                                + ", which cannot be read now. To choose the period, pass --keep"));
-        List<Long> sameRun = inventory.chains().stream()
-                .filter(chain -> source.hasRunSince(chain.end().getRunsList()))
-                .map(ChainFacts::number).toList();
-        long inherited = new Lineage(inventory, last.getCluster()).inheritedKeepMillis(sameRun);
-        long recorded = ChainFacts.of(last).keepMillis();
-        synchronized (this) {
-            raise = new Raise(last.getChain(), recorded, Math.max(recorded, inherited));
-        }
+    /* Without a shared run, any chain that was not replaced may have the period that the operator chose last. 0 if there is none. */
+    private static long inheritedKeepMillis(BackupHeader first, Inventory ends) {
+        Lineage lineage = ends.lineage();
+        List<ChainFacts> stored = ends.chains().reversed().stream()
+                .filter(chain -> chain.end().getRetention().getKeepMillis() > 0).toList();
+        return stored.stream()
+                .filter(chain -> lineage.link(chain.number(), first) == Lineage.Link.RUN)
+                .findFirst().map(ChainFacts::keepMillis)
+                .orElseGet(() -> stored.stream()
+                        .filter(chain -> stored.stream().noneMatch(
+                                later -> chain
+                                        .isReplacedBy(lineage.link(chain.number(), later.end()))))
+                        .mapToLong(ChainFacts::keepMillis).max().orElse(0));
     }
 
     /** Updates the record in {@code next}, which is a copy of the last segment's header with the next number. */
@@ -107,6 +90,9 @@ final class HistoryRecord {
         ChainFacts last = ChainFacts.of(next.clone().setNumber(next.getNumber() - 1).build());
         next.getRetentionBuilder().setSegment(next.getNumber()).setKeepMillis(keepMillis(last))
                 .clearStarts().addAllStarts(starts(last));
+        if (isProposed(last)) {
+            next.getRetentionBuilder().setAncestry(proposal.ancestry());
+        }
     }
 
     /** The period that this command applies after the end of {@code chain}; 0 if it must delete nothing. Logs each new decision. */
@@ -120,10 +106,7 @@ final class HistoryRecord {
         }
         if (chain.hasPeriod() && wanted != recorded) {
             notice("changing the retention period from " + Coverage.periodText(recorded) + " to "
-                    + Coverage.periodText(wanted)
-                    + (settings.keep().isPresent()
-                            ? ""
-                            : ", because another chain in DEST may need it. To choose the period, pass --keep"));
+                    + Coverage.periodText(wanted));
         }
         return wanted;
     }
@@ -133,9 +116,9 @@ final class HistoryRecord {
         refusal(ChainFacts.of(last)).ifPresent(this::notice);
     }
 
-    /** Lets the next segment of {@code chain} record these starts. */
-    synchronized void propose(ChainFacts chain, List<BackupStart> starts) {
-        proposal = new Proposal(chain.number(), chain.starts(), starts);
+    /** Lets the next segment of {@code chain} record these starts and links. */
+    synchronized void propose(ChainFacts chain, List<BackupStart> starts, BackupAncestry ancestry) {
+        proposal = new Proposal(chain.number(), chain.starts(), starts, ancestry);
     }
 
     /** Whether the record has changed since {@code last}, so that even an idle round must write a segment. */
@@ -145,16 +128,15 @@ final class HistoryRecord {
     }
 
     private List<BackupStart> starts(ChainFacts chain) {
-        return proposal.chain() == chain.number() && proposal.from().equals(chain.starts())
-                ? proposal.to()
-                : chain.starts();
+        return isProposed(chain) ? proposal.to() : chain.starts();
+    }
+
+    private boolean isProposed(ChainFacts chain) {
+        return proposal.chain() == chain.number() && proposal.from().equals(chain.starts());
     }
 
     private long wantedMillis(ChainFacts chain) {
-        boolean isRaised = raise.chain() == chain.number()
-                && raise.fromMillis() == chain.keepMillis();
-        return settings.keep().map(Duration::toMillis)
-                .orElse(isRaised ? raise.toMillis() : chain.keepMillis());
+        return settings.keep().map(Duration::toMillis).orElse(chain.keepMillis());
     }
 
     /* Why this command may not apply the period that it wants. */

@@ -3,7 +3,7 @@ package io.jangada.backup.run;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.backup.chain.ChainFiles;
-import io.jangada.backup.history.ComparisonRetries;
+import io.jangada.backup.chain.FileName;
 import io.jangada.backup.history.HistoryProof;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.toolclient.reader.Calls;
@@ -11,17 +11,17 @@ import io.jangada.toolclient.reader.Side;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * What the threads of one {@code backup run} share. Thread-safe.
  *
  * @param heartbeat the time between the segments of an idle source
+ * @param chainAfter gives a new chain its number, from the highest one in DEST
  */
 record Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history,
-        Duration heartbeat, ComparisonRetries comparisonRetries) {
+        Duration heartbeat, LongUnaryOperator chainAfter) {
 
-    /** Each retry can read as much as a restore. */
-    static final int COMPARISON_RETRIES_MAX = 10;
     /** The alert JangadaBackupTooOld allows this much beyond the lag. */
     private static final Duration HEARTBEAT_MAX = Duration.ofMinutes(2);
     private static final int LAGS_PER_HEARTBEAT = 12;
@@ -30,18 +30,12 @@ record Job(ChainFiles files, BackupSettings settings, BackupStatus status, Histo
         this(files, settings, status, new HistoryRecord(settings, files.progress()),
                 Collections.min(
                         List.of(HEARTBEAT_MAX, settings.lagMax().multipliedBy(LAGS_PER_HEARTBEAT),
-                                settings.snapshotInterval())));
+                                settings.snapshotInterval())),
+                last -> FileName.nextChain(last, settings.clock().instant()));
     }
 
-    Job(ChainFiles files, BackupSettings settings, BackupStatus status, HistoryRecord history,
-            Duration heartbeat) {
-        this(files, settings, status, history, heartbeat,
-                new ComparisonRetries(COMPARISON_RETRIES_MAX));
-    }
-
-    /** For a caller that tries again after an I/O error. */
     HistoryProof proof(Side source) {
-        return new HistoryProof(source, files, settings.tempDir(), comparisonRetries);
+        return new HistoryProof(source, files, settings.tempDir());
     }
 
     void say(String line) {

@@ -3,19 +3,19 @@ package io.jangada.backup.run;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.api.internal.Users;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.DamagedFileException;
 import io.jangada.backup.chain.FileName;
+import io.jangada.backup.chain.Lineage;
+import io.jangada.backup.chain.ReadableEnds;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.chain.SegmentReader;
-import io.jangada.backup.history.Witness;
 import io.jangada.backup.identity.Identities;
 import io.jangada.server.internal.text.FileErrors;
+import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.reader.Side;
 import io.jangada.toolclient.reader.Tail;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,8 +37,6 @@ final class Recorder implements AutoCloseable {
     private @Nullable Takeover takeover;
     /** Whether the last segment has come from another command while this one stood by. */
     private boolean hasSeenWriter;
-    /** The last users in the segments that this command has compared while it stood by. */
-    private @Nullable Users writersUsers;
     private boolean hasStoppedWaiting;
     private boolean hasFailed;
     private long snapshotMillis;
@@ -92,25 +90,18 @@ final class Recorder implements AutoCloseable {
     /** Returns whether this recorder may follow the source on its new connection. This needs no answer from DEST. */
     boolean tryResume() {
         BackupHeader tip = tip();
-        if (!appender.canFollowAgain() || Identities.doubt(tip, source).isPresent()
-                || ChainEnd.proved(new Segment.Link(tip, ByteString.EMPTY), source,
-                        job.settings().clock()).state() != ChainState.CURRENT) {
-            return false;
-        }
-        Tail.Match match = job.proof(source).compareTail(tip);
-        if (match != Tail.Match.UNKNOWN) {
-            return match == Tail.Match.EQUAL;
-        }
-        Optional<Witness> witness = job.proof(source).witness(tip.getRevision());
-        witness.ifPresent(appender::addSeam);
-        return witness.isPresent();
+        return appender.canFollowAgain() && source.hasRunSince(tip.getRunsList())
+                && Identities.doubt(tip, source).isEmpty()
+                && ChainEnd.proved(new Segment.Link(tip, ByteString.EMPTY), source,
+                        job.settings().clock()).state() == ChainState.CURRENT
+                && job.proof(source).compareTail(tip) == Tail.Match.EQUAL;
     }
 
     /** Follows the source on its present connection, until {@link #unfollow}. */
     void follow() {
         Connection next = new Connection(job, source, Tail.of(tip()));
         if (connection != null) {
-            connection.end(appender.hasSeams() ? null : next);
+            connection.end(next);
         }
         connection = next;
         isFollowing = true;
@@ -130,6 +121,7 @@ final class Recorder implements AutoCloseable {
 
     /** Adds the round that {@code observer} makes after the given segment; false if there is no memory for it. */
     boolean observe(Function<BackupHeader, Round> observer) {
+        Objects.requireNonNull(connection).checkEndpoints();
         if (appender.isFull()) {
             appender.awaitRevision(source.revision(), source);
             return false;
@@ -207,7 +199,7 @@ final class Recorder implements AutoCloseable {
             case STORED ->
                 connection != null && connection.isOvertaken() ? State.LOST : State.STORED;
             case FAILED, FULL -> State.FAILED;
-            case UNPROVEN -> State.LOST;
+            case REPLACED -> State.LOST;
             case TAKEN -> {
                 takeover = new Takeover(last().header(), job.nowMillis(), job.settings());
                 // Another cluster may have taken the number of a new chain.
@@ -219,7 +211,7 @@ final class Recorder implements AutoCloseable {
     private State standBy(Takeover rule) {
         try {
             if ((hasBacklog() || rule.isDue())
-                    && !(skipStoredRounds(rule) && appender.proveNextRound())) {
+                    && !skipStoredRounds(rule)) {
                 return State.LOST;
             }
             if (rule.isDue() || (hasStoppedWaiting && hasBacklog())) {
@@ -243,12 +235,13 @@ final class Recorder implements AutoCloseable {
         }
         Optional<Segment.Link> end = newer.last()
                 .filter(link -> link.header().getNumber() == newer.lastNumber())
+                .filter(link -> Lineage.shareRun(link.header(), tip()))
                 .filter(link -> !isFollowing || Identities.doubt(link.header(), source).isEmpty());
         if (end.isEmpty()) {
             return false;
         }
-        if (end.get().header().getRevision() == last().header().getRevision()
-                && sharesRun(end.get()) && !appender.hasSeams()) { // No event needs a comparison.
+        requireExclusiveCreate(FileName.of(end.get().header(), FileName.Kind.SEGMENT));
+        if (end.get().header().getRevision() == last().header().getRevision()) { // No event needs a comparison.
             skipTo(end.get(), rule);
             return true;
         }
@@ -258,7 +251,17 @@ final class Recorder implements AutoCloseable {
         return skipEqualSegments(newer, rule);
     }
 
-    /* A clone of the disks has the source's identity, and a reverted VM has its run. So only the events show whose segments these are. */
+    /* Two commands coordinate only by creating files. On a store that replaces files, they would lose each other's revisions. */
+    private void requireExclusiveCreate(FileName others) throws IOException {
+        if (!hasSeenWriter && !job.files().destination().refusesToReplace(others.toString())) {
+            throw CommandFailure.error("another \"backup run\" process is writing to "
+                    + job.files().destination()
+                    + ", and this store has no conditional writes (If-None-Match)."
+                    + " Run only one process on it");
+        }
+    }
+
+    /* A reverted VM has the source's run. So only the events show whose segments these are. */
     private boolean skipEqualSegments(Chain newer, Takeover rule) throws IOException {
         long received = tip().getRevision();
         try (SegmentReader segments = newer.read(newer.numbers(FileName.Kind.SEGMENT))) {
@@ -270,9 +273,6 @@ final class Recorder implements AutoCloseable {
                             + " This command now checks whether it can continue the existing chain of backup"
                             + " files, or must start a new one");
                     return false;
-                }
-                if (next.content().getObservation().hasUsers()) {
-                    writersUsers = next.content().getObservation().getUsers();
                 }
                 skipTo(next.link(), rule);
             }
@@ -297,29 +297,12 @@ final class Recorder implements AutoCloseable {
 
     /* The writer may have moved to a newer chain. A gap does not matter, because this command has buffered the revisions. */
     private boolean continuesChain() throws IOException {
-        boolean isProved = !hasSeenWriter || sharesRun(last()) || hasComparedAll();
-        if (!isFollowing || (isProved && isNewestChain())) {
-            return isProved;
-        }
-        ChainEnd end = ChainEnd.find(job.files().chains(), source, job);
-        return end.last().equals(last())
-                && (end.state() == ChainState.CURRENT || end.state() == ChainState.GAP);
-    }
-
-    /* Equal events prove neither the users, nor a snapshot that is ahead of the segments. */
-    private boolean hasComparedAll() throws IOException {
-        BackupHeader header = last().header();
-        return (writersUsers == null || appender.hasSeen(writersUsers))
-                && Witness.endRevision(job.files().chain(header.getChain(), 0))
-                        .equals(Optional.of(header.getRevision()));
+        return !isFollowing || ReadableEnds.of(job.files().chainsAfter(last().header().getChain()))
+                .stream().noneMatch(end -> Lineage.shareRun(end, tip()));
     }
 
     private boolean isNewestChain() throws IOException {
         return job.files().chainsAfter(last().header().getChain()).isEmpty();
-    }
-
-    private boolean sharesRun(Segment.Link segment) {
-        return !Collections.disjoint(segment.header().getRunsList(), appender.tip().getRunsList());
     }
 
     private State takeOver() {
@@ -327,7 +310,6 @@ final class Recorder implements AutoCloseable {
                 + last().header().getRevision() + ": this process now writes the backup");
         takeover = null;
         hasSeenWriter = false;
-        writersUsers = null;
         appender.addHeartbeat();
         return write();
     }

@@ -18,10 +18,10 @@ import io.jangada.backup.retention.Promises;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -58,9 +58,9 @@ final class Retention {
     void observe(BackupHeader last) throws IOException {
         Inventory inventory = Inventory.read(job.files().chains());
         inventory.chain(last.getChain()).ifPresent(own -> {
-            Promises promises = new Promises(inventory);
+            Promises promises = new Promises(inventory, Set.of());
             // Only the writer reports losses: it may be deleting files during this listing.
-            job.status().hasHistory(promises.oldestMillis(promises.next(own, Map.of(), 0)),
+            job.status().hasHistory(promises.oldestMillis(promises.next(own, Map.of(), _ -> 0)),
                     own.hasPeriod() ? own.keepMillis() : 0, 0);
         });
     }
@@ -71,10 +71,10 @@ final class Retention {
         long listedMillis = job.nowMillis(); // After a slow listing, a live writer would look overdue.
         Map<Long, Chain> listed = new TreeMap<>();
         job.files().chains().forEach(chain -> listed.put(chain.number(), chain));
-        Inventory inventory = Inventory.read(List.copyOf(listed.values()));
-        if (last.getNumber() == 0 && !listed.containsKey(last.getChain())) {
-            inventory = inventory.with(ChainFacts.of(last));
-        }
+        Inventory found = Inventory.read(List.copyOf(listed.values()));
+        Inventory inventory = last.getNumber() == 0 && !listed.containsKey(last.getChain())
+                ? found.with(ChainFacts.of(last))
+                : found;
         ChainFacts own = inventory.chain(last.getChain()).orElseThrow(
                 () -> new IOException(
                         "the files of backup chain " + last.getChain()
@@ -83,20 +83,23 @@ final class Retention {
         if (keepMillis == 0) {
             job.say("keeping all old files until you set a retention period: restart this command with --keep");
         }
-        Expiry expiry = new Expiry(inventory, own, listedMillis);
-        cuts = keepMillis == 0
-                ? Map.of()
-                : expiry.cuts(keepMillis,
-                        snapshot -> isIntact(requireNonNull(listed.get(snapshot.getChain())),
-                                snapshot));
-        Promises promises = new Promises(inventory);
-        starts = promises.next(own, cuts, Math.max(job.settings().acceptedLossMillis(),
-                keepMillis == 0 ? 0 : job.nowMillis() - keepMillis));
-        job.history().propose(own, starts);
+        Expiry expiry = new Expiry(inventory, own, keepMillis, listedMillis);
+        cuts = expiry.cuts(
+                snapshot -> isIntact(requireNonNull(listed.get(snapshot.getChain())), snapshot));
+        Promises promises = new Promises(inventory, job.files().forgotten());
+        starts = promises.next(own, cuts, chain -> acceptedLossMillis(
+                inventory.chain(chain).map(expiry::periodMillis).orElse(keepMillis)));
+        job.history().propose(own, starts, inventory.lineage().completed(own.end()));
         cuts.forEach((chain, cut) -> expired.put(chain,
-                filesBefore(requireNonNull(listed.get(chain)), cut)));
+                requireNonNull(listed.get(chain)).filesBefore(cut)));
         expired.values().removeIf(List::isEmpty);
         report(promises, expiry);
+    }
+
+    /* A loss no longer counts once that history would have expired. */
+    private long acceptedLossMillis(long periodMillis) {
+        return Math.max(job.settings().acceptedLossMillis(),
+                periodMillis == 0 ? 0 : job.nowMillis() - periodMillis);
     }
 
     private boolean isIntact(Chain chain, BackupHeader snapshot) throws IOException {
@@ -118,13 +121,6 @@ final class Retention {
         return isIntact;
     }
 
-    /* The oldest come first, because the locks of a bucket expire in this order. */
-    private static List<FileName> filesBefore(Chain chain, long cut) {
-        return chain.files().keySet().stream().filter(file -> file.number() < cut)
-                .sorted(Comparator.comparingLong(FileName::number).thenComparing(FileName::kind))
-                .toList();
-    }
-
     private void report(Promises promises, Expiry expiry) {
         List<Loss> losses = promises.losses(starts);
         job.status().hasHistory(promises.oldestMillis(starts), keepMillis, losses.size());
@@ -135,9 +131,11 @@ final class Retention {
         promises.inventory().unreadable().forEach(
                 (chain, reason) -> job
                         .say("keeping backup chain " + chain + ", because " + reason));
-        expiry.periodsMillis(keepMillis).forEach((chain, millis) -> {
-            if (keepMillis > 0 && millis > keepMillis) {
-                job.say("keeping backup chain " + chain + " for " + Coverage.periodText(millis)
+        promises.inventory().chains().forEach(chain -> {
+            long millis = expiry.periodMillis(chain);
+            if (millis > keepMillis) {
+                job.say("keeping backup chain " + chain.number() + " for "
+                        + Coverage.periodText(millis)
                         + " (the retention period stored with it or with a later chain; see \"backup list\")."
                         + " --keep does not apply, because these files may be from a different cluster");
             }
@@ -158,7 +156,7 @@ final class Retention {
                     + " keep less history instead, wait three minutes, and restart this command with a shorter"
                     + " --keep. Choose it so that --keep plus --snapshot-interval is less than the history that"
                     + " \"backup list\" shows. --keep does not apply to backup chains that may be from a different"
-                    + " cluster. Copy those elsewhere, and then remove them");
+                    + " cluster. Delete those with \"backup forget\"");
         }
         if (job.files().chain(last.getChain(), last.getNumber() + 1).files().isEmpty()) {
             delete();
@@ -172,8 +170,7 @@ final class Retention {
         List<IOException> failures = new ArrayList<>();
         for (long chain : List.copyOf(expired.keySet())) {
             try {
-                deleteFiles(chain, requireNonNull(expired.get(chain)).stream()
-                        .map(FileName::toString).toList());
+                deleteFiles(chain, requireNonNull(expired.get(chain)));
                 expired.remove(chain);
             } catch (IOException refused) {
                 failures.add(refused);
@@ -184,13 +181,11 @@ final class Retention {
         }
     }
 
-    private void deleteFiles(long chain, List<String> names) throws IOException {
+    private void deleteFiles(long chain, List<FileName> names) throws IOException {
         if (cuts.getOrDefault(chain, 0L) == Expiry.ALL) {
             job.files().destination().deleteUnfinished(FileName.folder(chain));
         }
-        // A batch can fail in part. A chain's last segment must go last, because it shows whose files are left.
-        job.files().destination().deleteAll(names.subList(0, names.size() - 1));
-        job.files().destination().delete(names.getLast());
+        job.files().delete(names);
         job.say("deleted the old files of chain " + chain + ": " + names.size());
     }
 }

@@ -20,7 +20,7 @@ record StaleWriter(Job job, BackupHeader last) {
     Optional<Outcome> obstacle(boolean isLateHeartbeat) {
         try {
             if (isLateHeartbeat && hasSuccessor()) {
-                return Optional.of(Outcome.UNPROVEN);
+                return Optional.of(Outcome.REPLACED);
             }
             return isOverdue() ? findPruning() : Optional.empty();
         } catch (IOException failed) {
@@ -41,7 +41,7 @@ record StaleWriter(Job job, BackupHeader last) {
         if (left.isEmpty()) {
             return job.files().chainsAfter(last.getChain()).isEmpty()
                     ? Optional.empty()
-                    : Optional.of(Outcome.UNPROVEN);
+                    : Optional.of(Outcome.REPLACED);
         }
         return left.last() > last.getNumber() && !left.contains(last.getNumber() + 1)
                 ? Optional.of(Outcome.TAKEN)

@@ -8,7 +8,6 @@ import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.chain.Span;
-import io.jangada.backup.history.HistoryProof;
 import io.jangada.backup.identity.Doubt;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
@@ -24,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,6 @@ final class Upkeep implements AutoCloseable {
     private static final int SEGMENTS_PER_CHECK = 15;
     /** An idle cluster has few segments. So one request looks in between whether DEST was emptied. */
     private static final int HEARTBEATS_PER_PROBE = 3;
-    private static final int ROUNDS_PER_MEMBER_CHECK = 2;
     /** After this many failed rounds in a row, the destination may be full. */
     private static final int FAILED_ROUNDS_MIN = 4;
 
@@ -93,9 +90,7 @@ final class Upkeep implements AutoCloseable {
         long failed = failedRounds;
         Optional<Map<Long, Long>> ttls = leases.get();
         running = thread.submit(() -> {
-            if (++round % ROUNDS_PER_MEMBER_CHECK == 0 && ttls.isPresent()) {
-                attempt("reach all members", source::findRestartedMembers);
-            }
+            round++;
             if (failed >= FAILED_ROUNDS_MIN) {
                 freeSpace(last.header());
             } else if (failed == 0) {
@@ -256,20 +251,14 @@ final class Upkeep implements AutoCloseable {
                 || (newest.getChain() == last.getChain() && newest.getNumber() > last.getNumber());
     }
 
-    /* This must agree with ChainEnd.find. Otherwise the command would leave its chain and return, for ever. */
+    /* ChainEnd.find must then leave this chain too. Otherwise the command would leave it and return, for ever. */
     private boolean continuesOneOf(List<Chain> newer, Connection source) throws IOException {
-        Predicate<Chain> isNewer = chain -> chain.number() >= newer.getFirst().number();
-        Candidates candidates = new Candidates(job.files().chains(), source.side());
-        Optional<Chain> first = candidates.first().filter(isNewer);
-        if (first.isPresent()) {
-            HistoryProof proof = new HistoryProof(source.side(), job.files(),
-                    job.settings().tempDir());
-            Optional<Doubt> doubt = proof.doubtToAppend(first.get());
-            if (doubt.isEmpty() || doubt.get() == Doubt.NO_SNAPSHOT) {
-                return doubt.isEmpty(); // A new chain's snapshot may still arrive.
-            }
-            if (candidates.fallback(first.get(), doubt.get(), proof).filter(isNewer).isPresent()) {
-                return true;
+        for (Chain chain : newer.reversed()) {
+            if (chain.hasIntactEnd()) {
+                Optional<Doubt> doubt = job.proof(source.side()).doubtToAppend(chain);
+                if (doubt.isEmpty() || doubt.get() == Doubt.NO_SNAPSHOT) {
+                    return doubt.isEmpty(); // A new chain's snapshot may still arrive.
+                }
             }
         }
         source.checkedChain = newer.getLast().number();

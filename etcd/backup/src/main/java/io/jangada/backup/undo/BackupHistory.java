@@ -91,7 +91,7 @@ final class BackupHistory {
                     catalog.describe(coverage));
         }
         doubt.ifPresent(this::warn);
-        try (PastState state = catalog.fetch(moment, tempDir)) {
+        try (PastState state = catalog.fetch(chain, moment, tempDir)) {
             AtomicBoolean isTerminating = new AtomicBoolean();
             state.forEachKey(key -> {
                 if (cluster.isNamespace(key.getKey())) {

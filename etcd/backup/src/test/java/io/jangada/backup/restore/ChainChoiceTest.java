@@ -3,9 +3,8 @@ package io.jangada.backup.restore;
 
 import static io.jangada.backup.restore.MadeUpBackup.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.api.internal.BackupHeader;
-import io.jangada.api.internal.BackupSource;
 import io.jangada.api.internal.BackupStart;
 import io.jangada.backup.destination.UnreadableFileException;
 import io.jangada.backup.restore.MadeUpBackup.Writer;
@@ -15,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,7 @@ class ChainChoiceTest {
         "0, -3600000, 20, 1"})
     void drillBesideProductionIsNeverTheDefault(long bump, long skewMillis, int drillRounds,
             int writes) throws IOException {
-        Writer drill = production.fork().bump(bump)
+        Writer drill = production.restart().bump(bump)
                 .with(header -> header.setTimeMillis(header.getTimeMillis() + skewMillis)).begin()
                 .append(drillRounds, 9);
         production.append(5, writes);
@@ -51,19 +50,48 @@ class ChainChoiceTest {
     }
 
     @Test
-    void momentAfterADrillComesFromProduction() throws IOException {
+    void eachMomentNeedsAChainUntilTheDrillIsForgotten() throws IOException {
         production.fork().bump(1_000).begin();
         production.append(5, 1);
+        backup.assertRefuses(production.time(), "Choose a chain", "backup forget");
+
+        forget(2);
 
         assertThat(backup.restore(production.time())).isEqualTo(production.end());
-        assertThat(backup.restore(production.revision())).isEqualTo(production.end());
+        assertThat(backup.restore(LATEST)).isEqualTo(production.end());
+        assertThat(backup.files.forgotten()).containsExactly(2L);
+    }
+
+    @Test
+    void forgetSparesALiveChainAndTheOnlyOneThatRestores() throws IOException {
+        Writer next = production.restart().append(1, 1);
+        assertThatThrownBy(() -> forget(1)).hasMessageContaining("no other chain");
+        next.with(header -> header.setTimeMillis(System.currentTimeMillis())).begin();
+        assertThatThrownBy(() -> forget(2)).hasMessageContaining("may still be writing");
+        assertThatThrownBy(() -> forget(3)).hasMessageContaining("has no chain number 3");
+
+        assertThat(backup.files.chains()).hasSize(2);
+    }
+
+    private void forget(long chain) throws IOException {
+        var _ = new Forgetting(backup.files, new Moments(Clock.systemUTC())).run(chain);
+    }
+
+    @Test
+    void shortNumberNamesAChainOnlyIfItIsUnique() throws IOException {
+        Writer second = production.fork().with(header -> header.setChain(5_002)).begin();
+        assertThat(backup.restore(LATEST, 2)).isEqualTo(second.end());
+
+        production.fork().with(header -> header.setChain(6_002)).begin();
+
+        assertThatThrownBy(() -> backup.restore(LATEST, 2)).hasMessageContaining("several chains");
     }
 
     @Test
     void drillGainsNoTrustByARestart() throws IOException {
-        Writer drill = production.fork().begin().append(20, 1);
+        Writer drill = production.restart().begin().append(20, 1);
         production.append(5, 1);
-        Writer restarted = drill.fork().begin().append(1, 1);
+        Writer restarted = drill.restart().begin().append(1, 1);
 
         backup.assertRefuses(LATEST, "chain 1 of", "chain 3 of");
         backup.assertRefuses(restarted.time(), "Choose a chain");
@@ -71,7 +99,7 @@ class ChainChoiceTest {
 
     @Test
     void drillGainsNoTrustByPruningItsBeginning() throws IOException {
-        production.fork().append(20, 1).snapshot();
+        production.restart().append(20, 1).snapshot();
         production.append(5, 1);
         backup.store.objects.subMap("chain-000002/", "chain-000002/000000000020").clear();
 
@@ -80,34 +108,23 @@ class ChainChoiceTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-2, 1_000})
-    void restoredClusterServesItsOwnTimesButIsNotTheDefault(long bump) throws IOException {
+    void restoredClusterIsNotTheDefaultEvenForItsOwnTimes(long bump) throws IOException {
         Writer restored = production.fork().bump(bump).begin().append(5, 1);
 
         backup.assertRefuses(LATEST, "Choose a chain");
-        assertThat(backup.restore(restored.time())).isEqualTo(restored.end());
-        assertThat(backup.lines)
-                .anyMatch(line -> line.contains("might not be a continuation of chain 1"));
-
+        backup.assertRefuses(restored.time(), "might not be a continuation of chain 1");
         backup.store.objects.headMap("chain-000002").clear();
         assertThat(backup.restore(LATEST)).isEqualTo(restored.end());
     }
 
-    @ParameterizedTest
-    @CsvSource({"drill, 6, different IDs or addresses", "production, 2, was restored"})
-    void identityExposesACopyThatBeganAfterProductionDied(String endpoint, long term, String reason)
-            throws IOException {
-        production.with(source("production", 5)).append(1, 1);
-        production.fork().with(source(endpoint, term)).begin().append(1, 1);
-
-        backup.assertRefuses(LATEST, reason);
-    }
-
     @Test
-    void identityBridgesAGap() throws IOException {
-        production.with(source("production", 5)).append(1, 1);
-        Writer restarted = production.fork().with(source("production", 6)).bump(10).begin();
+    void timeThatTwoChainsOfOneHistoryCoverNeedsAChain() throws IOException {
+        Writer second = production.fork().with(header -> header.addRuns(1)).begin();
+        production.append(1, 0);
+        second.append(2, 1);
 
-        assertThat(backup.restore(LATEST)).isEqualTo(restarted.end());
+        backup.assertRefuses(production.time(), "Choose a chain");
+        assertThat(backup.restore(second.time())).isEqualTo(second.end());
     }
 
     @Test
@@ -125,19 +142,27 @@ class ChainChoiceTest {
     }
 
     @Test
-    void restartsKeepTheDefault() throws IOException {
-        Writer third = production.fork().begin().append(2, 1).fork().begin().append(2, 1);
+    void recordedRestartsKeepTheDefault() throws IOException {
+        Writer third = production.restart().begin().append(2, 1).restart().bump(10).begin()
+                .append(2, 1);
 
         assertThat(backup.restore(LATEST)).isEqualTo(third.end());
-        assertThat(backup.lines).singleElement().asString().contains("assuming that chain 3",
-                "--chain 2");
+        assertThat(backup.restore(production.time())).isEqualTo(production.end());
+        assertThat(backup.lines).isEmpty();
+    }
+
+    @Test
+    void chainsOfTheFirstReleaseAreNotAssumedToContinueEachOther() throws IOException {
+        production.fork().begin();
+
+        backup.assertRefuses(LATEST, "neither a running member nor a clean restart");
     }
 
     @Test
     void drillGainsNoTrustWhenProductionsChainExpires() throws IOException {
-        Writer drill = production.with(source("production", 5)).fork().with(source("drill", 2))
+        Writer drill = production.fork()
                 .begin().append(1, 1);
-        successorOf(production.append(5, 1));
+        production.append(5, 1).restart().begin();
         backup.store.objects.headMap("chain-000002").clear();
 
         backup.assertRefuses(drill.time(), "Choose a chain");
@@ -145,19 +170,13 @@ class ChainChoiceTest {
 
     @Test
     void chainWithoutSegmentsDoesNotBlockItsSuccessor() throws IOException {
-        Writer next = successorOf(production);
+        Writer next = production.restart().begin();
         backup.store.objects.keySet().removeIf(name -> name.matches("chain-000001/.*segment.gz"));
 
         assertThat(backup.restore(LATEST)).isEqualTo(next.end());
-        assertThat(new Promises(Inventory.read(backup.files.chains()))
+        assertThat(new Promises(Inventory.read(backup.files.chains()), Set.of())
                 .losses(List.of(BackupStart.newBuilder().setChain(1).setSnapshot(1).build())))
                 .hasSize(1);
-    }
-
-    private static Writer successorOf(Writer older) throws IOException {
-        long chain = older.header.getChain();
-        return older.fork().with(header -> header.getRetentionBuilder().getAncestryBuilder()
-                .addSameSource(chain).putLastSegments(chain, older.header.getNumber())).begin();
     }
 
     @Test
@@ -172,24 +191,27 @@ class ChainChoiceTest {
 
     @Test
     void archivedChainsDoNotBlockTheirSuccessor() throws IOException {
-        Writer third = production.fork().begin().fork().begin().append(9, 1);
+        Writer third = production.restart().begin().restart()
+                .with(header -> header.getRetentionBuilder()
+                        .getAncestryBuilder().addSameSource(1).putLastSegments(1, 4))
+                .begin().append(9, 1);
         backup.archive();
         third.append(2, 1).snapshot().append(2, 1);
 
         for (Moment moment : List.of(LATEST, third.time(), third.revision())) {
             assertThat(backup.restore(moment)).isEqualTo(third.end());
         }
-        assertThat(backup.lines).anyMatch(line -> line.contains("up to chain 2"));
         backup.assertRefuses(production.time(), "is archived");
     }
 
     @ParameterizedTest
-    @CsvSource({"4, 0, true", "3, 0, false", "0, 0, false", "4, 1, false"})
-    void archivedChainYieldsOnlyToItsRecordedSuccessor(long lastSegment, long divergedChain,
+    @CsvSource({"4, 1, true", "3, 1, false", "0, 1, false", "4, 0, false"})
+    void archivedChainYieldsOnlyToItsRecordedSuccessor(long lastSegment, long followedChain,
             boolean yields) throws IOException {
         backup.archive();
-        Writer next = production.fork().with(header -> header.setDivergedChain(divergedChain)
-                .getRetentionBuilder().getAncestryBuilder().putLastSegments(1, lastSegment))
+        Writer next = production.fork().with(header -> header
+                .getRetentionBuilder().getAncestryBuilder().addSameSource(followedChain)
+                .putLastSegments(1, lastSegment))
                 .begin();
 
         if (yields) {
@@ -201,8 +223,7 @@ class ChainChoiceTest {
 
     @Test
     void recordedSegmentNumberOutranksTheClocks() throws IOException {
-        Writer next = production.fork().with(header -> header.setTimeMillis(0).getRetentionBuilder()
-                .getAncestryBuilder().putLastSegments(1, 4)).begin();
+        Writer next = production.restart().with(header -> header.setTimeMillis(0)).begin();
         assertThat(backup.restore(LATEST)).isEqualTo(next.end());
 
         production.append(1, 0);
@@ -230,11 +251,5 @@ class ChainChoiceTest {
 
         production.append(1, 0);
         assertThat(backup.restore(soon)).isEqualTo(production.end());
-    }
-
-    private static Consumer<BackupHeader.Builder> source(String endpoint, long term) {
-        return header -> header
-                .setSource(
-                        BackupSource.newBuilder().addEndpoints(endpoint.hashCode()).setTerm(term));
     }
 }

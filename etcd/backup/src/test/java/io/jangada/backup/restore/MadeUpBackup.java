@@ -47,13 +47,22 @@ final class MadeUpBackup {
 
         private Writer(BackupHeader.Builder header) {
             chainCount++;
-            this.header = header.setChain(chainCount).setNumber(0).clearRuns().addRuns(chainCount);
+            this.header = header.setChain(chainCount).setNumber(0).clearRetention().clearRuns()
+                    .addRuns(chainCount);
         }
 
         /** Another chain that starts at this one's present end, with a new run. */
         Writer fork() {
             return new Writer(header.clone().setReason("all members have restarted; chain "
                     + header.getChain() + " ends at revision " + header.getRevision()));
+        }
+
+        /** Like {@link #fork}, and records that the new chain follows this one. */
+        Writer restart() {
+            Writer next = fork();
+            next.header.getRetentionBuilder().getAncestryBuilder().addSameSource(header.getChain())
+                    .putLastSegments(header.getChain(), header.getNumber());
+            return next;
         }
 
         Writer with(Consumer<BackupHeader.Builder> change) {

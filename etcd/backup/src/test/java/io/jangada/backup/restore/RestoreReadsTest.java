@@ -35,7 +35,7 @@ class RestoreReadsTest {
     @Test
     @Tag("thorough")
     void sixHoursOfAWeekTakeAtMost200RoundTrips() throws Exception {
-        Writer last = production.fork().begin().pad(3_000).append(1, 1).fork().begin();
+        Writer last = production.restart().begin().pad(3_000).append(1, 1).restart().begin();
         for (int i = 0; i < 27; i++) {
             last.pad(4_320).snapshot();
         }

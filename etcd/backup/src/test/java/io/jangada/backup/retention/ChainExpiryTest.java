@@ -4,12 +4,15 @@ package io.jangada.backup.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.internal.BackupHeader;
+import io.jangada.backup.chain.Lineage;
 import io.jangada.backup.retention.ModelDestination.ModelChain;
 import io.jangada.backup.retention.ModelDestination.Source;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rare stories that {@link RandomExpiryTest} does not tell. Production has run for 20 hours, and keeps 10. */
 class ChainExpiryTest {
@@ -21,13 +24,56 @@ class ChainExpiryTest {
     }
 
     @Test
-    void unreadableChainIsNoLossAndItsPredecessorPassesToNoDrill() throws IOException {
-        ModelChain second = dest.beginAfter(first, Source.RESTORED);
+    void unreadableChainIsNoLossAndProtectsItsPredecessor() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RUNNING);
         second.run(1);
+        List<BackupHeader> snapshots = List.copyOf(first.snapshots);
         ModelChain drill = dest.beginAfter(second, Source.RESTORED);
         second.isUnreadable = true;
+
         drill.run(30);
+
+        assertThat(first.snapshots).isEqualTo(snapshots);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "RESTORED"})
+    void otherChainExpiresByItsOwnPeriodAndKeepsItsLastState(Source source) throws IOException {
+        BackupHeader last = first.snapshots.getLast();
+        ModelChain clone = dest.beginAfter(first, source);
+        clone.keep(1);
+
+        clone.run(5);
+        assertThat(first.snapshots).hasSize(7);
+        clone.run(30);
+
+        assertThat(first.snapshots).containsExactly(last);
         assertThat(dest.chains).contains(first);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void lastStateCostsNoDownload() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.STOPPED);
+        second.run(30);
+        dest.checked.clear();
+
+        second.run(1);
+
+        assertThat(dest.checked).extracting(BackupHeader::getChain).containsOnly(second.number());
+    }
+
+    @Test
+    void chainThatItsWriterHasReplacedExpiresWholeByItsOwnPeriod() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RESTARTED);
+        second.keep(1);
+
+        second.run(10);
+        assertThat(dest.chains).contains(first);
+        second.run(1);
+
+        assertThat(dest.chains).containsExactly(second);
         assertThat(dest.losses()).isEmpty();
     }
 
@@ -35,140 +81,98 @@ class ChainExpiryTest {
     void copyOfTheDisksLeavesAChainThatHasGrown() throws IOException {
         ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
         first.run(1);
+
         copy.run(30);
+
         assertThat(dest.chains).contains(first);
     }
 
     @Test
-    void overlappingChainOfTheSameRunExpires() throws IOException {
+    void overlappingChainOfTheSameRunExpiresByTheWritersPeriod() throws IOException {
         ModelChain second = dest.beginAfter(first, Source.RUNNING);
         first.run(1);
-        second.run(30);
+        second.keep(1);
+
+        second.run(3);
+
         assertThat(dest.chains).containsExactly(second);
     }
 
     @Test
-    void productionTakesItsChainBackFromADrillThatBeganDuringAnOutage() throws IOException {
-        ModelChain drill = dest.beginAfter(first, Source.RESTORED);
-        drill.run(1);
-        dest.beginAfter(first, Source.RESTARTED).run(1);
-        drill.run(30);
-        assertThat(dest.chains).contains(first);
+    void linkOutlastsTheChainInBetween() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.STOPPED);
+        second.run(1);
+        ModelChain third = dest.beginAfter(second, Source.RUNNING);
+
+        third.run(30);
+
+        assertThat(dest.chains).containsExactly(first, third);
+        assertThat(dest.inventory().lineage().before(third.end.build()))
+                .isEqualTo(Map.of(first.number(), Lineage.Link.RESTART));
     }
 
     @Test
-    void cloneStopsShorteningAChainOnceProductionHasBegunAnother() throws IOException {
-        first.keep(1_000);
-        first.run(1);
-        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
-        dest.beginAfter(first, Source.RESTORED).run(1);
-        clone.keep(1);
-        clone.run(30);
-        assertThat(dest.chains).contains(first);
-    }
-
-    @Test
-    void secondChainOfACloneShortensNothingBesideProduction() throws IOException {
-        first.keep(1_000);
-        first.run(1);
-        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
-        clone.keep(1);
-        ModelChain production = dest.beginAfter(first, Source.RESTORED);
-        clone.run(1);
-        ModelChain rebooted = dest.beginAfter(clone, Source.RESTARTED);
-        production.run(1);
-        rebooted.keep(1);
-        rebooted.run(30);
-        assertThat(dest.chains).contains(first);
-    }
-
-    @Test
-    void cloneShortensAQuietChainOnlyAfterAMissedHeartbeat() throws IOException {
-        first.keep(1_000);
+    void cloneLeavesAQuietChainAloneUntilItMissesAHeartbeat() throws IOException {
         first.heartbeatHours = 10;
         first.run(1);
-        ModelChain clone = dest.beginAfter(first, Source.RESTARTED);
-        clone.keep(1);
+        List<BackupHeader> snapshots = List.copyOf(first.snapshots);
+        ModelChain clone = dest.beginAfter(first, Source.RESTORED);
+
         clone.run(9);
-        assertThat(dest.chains).contains(first);
+        assertThat(first.snapshots).isEqualTo(snapshots);
         clone.run(1);
-        assertThat(dest.chains).containsExactly(clone);
+
+        assertThat(first.snapshots).hasSizeLessThan(snapshots.size());
     }
 
-    @Test
-    void cloneThatContinuesAChainObeysTheLiveWriterOfALaterOne() throws IOException {
-        var _ = beginLiveProduction();
-        BackupHeader oldest = first.snapshots.getFirst();
-        first.keep(1);
-        first.run(9);
-        assertThat(first.snapshots).contains(oldest);
-        first.run(1);
-        assertThat(first.snapshots).doesNotContain(oldest);
-    }
-
-    @Test
-    void cloneThatContinuedAChainAndMetAGapStillObeysTheLiveWriter() throws IOException {
-        ModelChain production = beginLiveProduction();
-        ModelChain afterGap = dest.beginAfter(first, Source.RUNNING);
-        afterGap.keep(1);
+    @ParameterizedTest
+    @EnumSource(names = "RESTORED", mode = EnumSource.Mode.EXCLUDE)
+    void cloneObeysAPeriodThatProductionHasRaisedInALaterChain(Source source) throws IOException {
+        ModelChain production = dest.beginAfter(first, source);
+        production.keep(1_000);
         production.run(1);
         List<BackupHeader> snapshots = List.copyOf(first.snapshots);
-        afterGap.run(9);
+        ModelChain clone = dest.beginAfter(first, Source.RESTORED);
+        clone.keep(1);
+
+        clone.run(30);
+
         assertThat(first.snapshots).isEqualTo(snapshots);
     }
 
-    private ModelChain beginLiveProduction() throws IOException {
-        ModelChain production = dest.beginAfter(first, Source.RESTORED);
-        production.keep(1_000);
-        production.heartbeatHours = 10;
-        production.run(1);
-        return production;
-    }
-
     @Test
-    void copyOfOldDisksObeysAPeriodThatProductionHasRaised() throws IOException {
-        ModelChain production = dest.beginAfter(first, Source.RESTORED);
-        production.keep(1_000);
-        production.run(1);
-        ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
-        production.run(1);
-        copy.keep(1);
-        copy.run(30);
-        assertThat(dest.chains).contains(first);
-    }
-
-    @Test
-    void copyOfOldDisksDoesNotShortenTheChainBeforeARestore() throws IOException {
-        first.keep(1_000);
-        first.run(1);
-        dest.beginAfter(first, Source.RESTORED).run(1);
-        ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
-        copy.keep(1);
-        copy.run(30);
-        assertThat(dest.chains).contains(first);
-    }
-
-    @Test
-    void chainWithoutARecordStaysWholeForTheDefaultPeriod() throws IOException {
-        first.keep(1_000);
-        first.run(30);
-        first.end.clearRetention().clearSource();
+    void unlinkedChainWithoutAPeriodStaysWhole() throws IOException {
+        first.end.clearRetention();
         List<BackupHeader> snapshots = List.copyOf(first.snapshots);
-        ModelChain second = dest.beginAfter(first, Source.RESTORED);
-        second.keep(1);
-        second.run(7 * 24);
+
+        dest.beginAfter(first, Source.RESTORED).keep(1);
+        dest.chains.getLast().run(8 * 24);
+
         assertThat(first.snapshots).isEqualTo(snapshots);
+    }
+
+    @Test
+    void removedLastStateCountsOnlyWithinThePeriod() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.STOPPED);
         second.run(1);
-        assertThat(dest.chains).containsExactly(second);
+        dest.delete(1, Expiry.ALL);
+
+        second.run(9);
+        assertThat(dest.promises().unexpiredLosses()).hasSize(1);
+        second.run(1);
+
+        assertThat(dest.promises().unexpiredLosses()).isEmpty();
     }
 
     @Test
-    void formerClusterIdKeepsTheRaisedPeriod() throws IOException {
-        ModelChain elsewhere = dest.beginAfter(first, Source.OTHER_CLUSTER);
-        elsewhere.keep(100);
-        elsewhere.run(1);
-        assertThat(dest.beginAfter(first, Source.RESTORED).keepMillis())
-                .isEqualTo(elsewhere.keepMillis());
+    void forgottenChainIsNoLoss() throws IOException {
+        dest.beginAfter(first, Source.RESTORED).run(1);
+        dest.delete(1, Expiry.ALL);
+        assertThat(dest.losses()).hasSize(1);
+
+        dest.forgotten.add(first.number());
+
+        assertThat(dest.losses()).isEmpty();
     }
 
     @Test
@@ -182,8 +186,10 @@ class ChainExpiryTest {
     void lostBeginningCountsUntilItWouldHaveExpired() throws IOException {
         dest.delete(1, 18);
         first.run(8);
+        first.promise(Map.of(), dest.nowMillis - first.keepMillis());
         assertThat(dest.losses()).hasSize(1);
         first.run(1);
+        first.promise(Map.of(), dest.nowMillis - first.keepMillis());
         assertThat(dest.losses()).isEmpty();
     }
 

@@ -1,11 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.backup.retention;
 
-import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupHeader;
-import io.jangada.api.internal.BackupSource;
 import io.jangada.api.internal.BackupStart;
-import io.jangada.server.internal.cluster.Origin;
+import io.jangada.backup.chain.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,25 +18,33 @@ final class ModelDestination {
     static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
     final List<ModelChain> chains = new ArrayList<>();
+    /** The snapshots that a writer has downloaded. */
+    final Set<BackupHeader> checked = new HashSet<>();
+    final Set<Long> forgotten = new HashSet<>();
     final Set<BackupHeader> damaged = new HashSet<>();
     long nowMillis = 1_000 * HOUR_MILLIS;
     private long lastNumber;
 
     /** How the source of a new chain relates to the source of an earlier one. */
     enum Source {
-        RUNNING, RESTARTED, RESTORED, ELSEWHERE, OTHER_CLUSTER
+        /** A member has kept running. */
+        RUNNING,
+        /** All members have restarted while one process wrote both chains. */
+        RESTARTED,
+        /** The earlier writer has stopped. The source has restarted, or is a clone. */
+        STOPPED,
+        /** Nothing links the chains. */
+        RESTORED
     }
 
     final class ModelChain {
-        final Source source;
         final BackupHeader.Builder end;
         final List<BackupHeader> snapshots = new ArrayList<>();
         boolean isUnreadable;
         /** For how long its writer may be silent. */
         long heartbeatHours;
 
-        private ModelChain(Source source, BackupHeader.Builder end) {
-            this.source = source;
+        private ModelChain(BackupHeader.Builder end) {
             this.end = end;
         }
 
@@ -60,7 +66,7 @@ final class ModelDestination {
                     .setRecordedMillis(end.getRecordedMillis() + HOUR_MILLIS);
             end.getRetentionBuilder().setSegment(end.getNumber());
             end.getWriterBuilder().setNumber(end.getNumber())
-                    .setHeartbeatMillis(heartbeatHours * HOUR_MILLIS);
+                    .setHasStopped(false).setHeartbeatMillis(heartbeatHours * HOUR_MILLIS);
         }
 
         void snapshot() {
@@ -79,51 +85,52 @@ final class ModelDestination {
 
         /** Records the new starts, and returns the cuts. */
         Map<Long, Long> plan(long clockMillis) throws IOException {
-            Map<Long, Long> cuts = new Expiry(inventory(), facts(), clockMillis).cuts(keepMillis(),
-                    one -> !damaged.contains(one));
+            Map<Long, Long> cuts = new Expiry(inventory(), facts(), keepMillis(), clockMillis)
+                    .cuts(one -> {
+                        checked.add(one);
+                        return !damaged.contains(one);
+                    });
             promise(cuts, 0);
             return cuts;
         }
 
         void promise(Map<Long, Long> cuts, long acceptedMillis) {
-            List<BackupStart> starts = new Promises(inventory()).next(facts(), cuts,
-                    acceptedMillis);
+            List<BackupStart> starts = promises().next(facts(), cuts, _ -> acceptedMillis);
             end.getRetentionBuilder().clearStarts().addAllStarts(starts);
         }
 
         private ChainFacts facts() {
-            return new ChainFacts(end.build(), snapshots,
+            return new ChainFacts(end.build(),
+                    snapshots.isEmpty() ? 1 : snapshots.getFirst().getNumber(), snapshots,
                     snapshots.stream().map(BackupHeader::getNumber).collect(Collectors.toSet()));
         }
     }
 
     ModelChain begin(long keepHours) {
-        ModelChain first = add(Source.RESTORED, BackupHeader.newBuilder().addRuns(0)
-                .setSource(BackupSource.newBuilder().addMembers(1).addEndpoints(1)
-                        .setOrigin(origin())));
-        first.keep(keepHours);
-        return first;
+        chains.add(new ModelChain(BackupHeader.newBuilder().setChain(++lastNumber)));
+        chains.getLast().keep(keepHours);
+        return chains.getLast();
     }
 
+    /** Begins a chain with the period of {@code earlier}. */
     ModelChain beginAfter(ModelChain earlier, Source source) {
-        BackupHeader.Builder first = earlier.end.clone().setRuns(0, lastNumber);
-        return add(source, switch (source) {
-            case RUNNING -> earlier.end.clone();
-            case RESTARTED -> first;
-            case RESTORED -> first.setSource(first.getSource().toBuilder().setOrigin(origin()));
-            case ELSEWHERE -> first.setSource(first.getSource().toBuilder().setEndpoints(0, 2));
-            case OTHER_CLUSTER -> first.setCluster(2);
-        });
-    }
-
-    private ByteString origin() {
-        return ByteString.copyFrom(Origin.PLAIN.forced(lastNumber + 1).encode().toByteArray());
-    }
-
-    private ModelChain add(Source source, BackupHeader.Builder first) {
-        first.setChain(++lastNumber).setNumber(0);
-        first.setRetention(new Lineage(inventory(), first.getCluster()).inheritedBy(first.build()));
-        chains.add(new ModelChain(source, first));
+        if (source == Source.STOPPED) {
+            earlier.end.getWriterBuilder().setHasStopped(true);
+        }
+        BackupHeader.Builder first = BackupHeader.newBuilder().setChain(++lastNumber)
+                .setRecordedMillis(
+                        chains.stream().mapToLong(chain -> chain.end.getRecordedMillis()).max()
+                                .orElseThrow());
+        Lineage lineage = inventory().lineage();
+        lineage.add(first.getRetentionBuilder().getAncestryBuilder(), earlier.number(),
+                switch (source) {
+                    case RUNNING -> Lineage.Link.RUN;
+                    case RESTARTED, STOPPED -> Lineage.Link.RESTART;
+                    case RESTORED -> Lineage.Link.NONE;
+                });
+        first.getRetentionBuilder().setAncestry(lineage.completed(first.build()))
+                .setKeepMillis(earlier.keepMillis()).addAllStarts(promises().inherited());
+        chains.add(new ModelChain(first));
         return chains.getLast();
     }
 
@@ -134,20 +141,23 @@ final class ModelDestination {
     }
 
     List<Loss> losses() {
-        Promises promises = new Promises(inventory());
-        return promises.losses(promises.starts());
+        return promises().losses(promises().starts());
+    }
+
+    Promises promises() {
+        return new Promises(inventory(), forgotten);
     }
 
     @Override
     public String toString() {
         return chains.stream()
-                .map(chain -> chain.number() + " " + chain.source + " to " + chain.end.getNumber()
+                .map(chain -> chain.number() + " to " + chain.end.getNumber()
                         + ": "
                         + chain.end.getRetention().toString().replaceAll("\\s+", " "))
                 .collect(Collectors.joining("\n"));
     }
 
-    private Inventory inventory() {
+    Inventory inventory() {
         return new Inventory(
                 chains.stream().filter(chain -> !chain.isUnreadable).map(ModelChain::facts)
                         .toList(),

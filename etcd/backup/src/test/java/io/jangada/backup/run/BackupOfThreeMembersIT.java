@@ -91,6 +91,10 @@ class BackupOfThreeMembersIT {
             site.settle(put(old, site, "discarded"), site::running);
 
             site.stopAll();
+            site.start(endpoints.reversed(), Fault.NONE);
+            assertThat(site.settle(put(old, site, "discarded"), site::running).getChain())
+                    .as("the chain, although the other leader is listed first").isOne();
+            site.stopAll();
             all.subList(0, 2).forEach(one -> Objects.requireNonNull(servers.remove(one)).close());
             site.start(endpoints, Fault.NONE);
             long chain = site.settle(put(kept, site, "kept"), site::running).getChain();

@@ -4,12 +4,14 @@ package io.jangada.backup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.chain.Segment;
 import io.jangada.backup.restore.Moment;
 import io.jangada.toolclient.fixture.OneMember;
+import io.jangada.toolclient.reader.Changes;
 import io.jangada.toolclient.reader.Tail;
 import java.io.IOException;
 import java.time.Duration;
@@ -151,6 +153,31 @@ class BackupOutagesIT extends BackupScenario {
             site.settle(etcd);
             site.stopAll();
             assertThat(site.latest()).isEqualTo(last);
+        }
+    }
+
+    /* Such a release also hides them from a watch that falls behind later. */
+    @Test
+    void compactionOfTheRoundsRevisionsIsAGapInAnOldEtcd() throws IOException {
+        use(true);
+        assumeTrue(Changes.mayHideDeletions(member.side()));
+        source.put("a");
+        backUp();
+        try (SteppedRecorder command = new SteppedRecorder(site, member, BackupSite.NEVER)) {
+            long whole = source.put("b").revision();
+            command.round();
+            member.compact(whole);
+            command.round();
+            long doubtful = source.put("c").revision();
+            site.await("the event", () -> command.recorder.tip().getRevision() == doubtful);
+            member.compact(doubtful);
+
+            assertThatThrownBy(command::round)
+                    .hasMessageContaining("may have hidden its deletions");
+
+            command.recorder.unfollow();
+            command.recorder.store();
+            assertThat(site.latest().revision()).isEqualTo(whole);
         }
     }
 }

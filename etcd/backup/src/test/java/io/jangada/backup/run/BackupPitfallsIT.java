@@ -90,7 +90,8 @@ class BackupPitfallsIT extends BackupScenario {
     @Test
     void secondCommandJoinsAChainWhoseFirstSegmentRacedWithAWrite() throws IOException {
         Side side = member.side();
-        BackupHeader start = Identities.present(side).toBuilder().setChain(1)
+        BackupHeader start = BackupHeader.newBuilder().setCluster(side.clusterId())
+                .setSource(Identities.read(side)).setChain(1)
                 .setRevision(member.put("a", "")).build();
         Job job = site.job();
         try (Upkeep upkeep = new Upkeep(job);
@@ -166,7 +167,7 @@ class BackupPitfallsIT extends BackupScenario {
     }
 
     @Test
-    void retentionDeletesTheOldChainsOfItsClusterOnly() throws IOException {
+    void retentionDeletesTheOldChainsOfItsHistoryOnly() throws IOException {
         try (OneMember other = OneMember.jangada(folder)) {
             site.start(other);
             site.settle(other);

@@ -92,13 +92,14 @@ class BackupRetentionTest {
 
     @ParameterizedTest
     @CsvSource({"10, 1", "12, 5"})
-    void obeysAnotherWriterThatWasLiveWhenTheListingBegan(long listingDay, long firstKept)
+    void leavesTheChainOfAnotherWriterThatWasLiveWhenTheListingBegan(long listingDay,
+            long firstKept)
             throws IOException {
-        chain(1, OWN, 1, 10, Set.of(1L, 3L, 5L, 8L));
-        BackupHeader.Builder live = BackupHeader.newBuilder().setChain(2).setCluster(OWN);
+        BackupHeader.Builder live = BackupHeader.newBuilder().setChain(1).setCluster(OWN);
         live.getWriterBuilder().setNumber(10).setHeartbeatMillis(DAY_MILLIS);
-        live.getRetentionBuilder().setSegment(10).setKeepMillis(30 * DAY_MILLIS);
-        chain(live, 10, 10, Set.of(10L));
+        live.getRetentionBuilder().setSegment(10).setKeepMillis(3 * DAY_MILLIS);
+        chain(live, 1, 10, Set.of(1L, 3L, 5L, 8L));
+        chain(2, OWN, 10, 10, Set.of(10L));
         AtomicLong today = new AtomicLong(listingDay);
         Destination directory = new DirectoryDestination(folder);
         Destination slow = (Destination) Proxy.newProxyInstance(Destination.class.getClassLoader(),
@@ -107,14 +108,15 @@ class BackupRetentionTest {
                     return method.invoke(directory, arguments);
                 });
 
-        retain(new ChainFiles(slow, new Progress(System.out::println)), 1, today::get);
+        retain(new ChainFiles(slow, new Progress(System.out::println)), 2, today::get);
 
         assertThat(files.chain(1, 0).numbers(Kind.SEGMENT)).startsWith(firstKept);
     }
 
     private void chain(long number, long cluster, long firstDay, long lastDay,
             Set<Long> snapshotDays) throws IOException {
-        chain(BackupHeader.newBuilder().setChain(number).setCluster(cluster), firstDay, lastDay,
+        chain(BackupHeader.newBuilder().setChain(number).setCluster(cluster).addRuns(cluster),
+                firstDay, lastDay,
                 snapshotDays);
     }
 

@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.destination.UnreadableFileException;
+import io.jangada.backup.identity.Doubt;
 import io.jangada.backup.restore.Moment;
 import io.jangada.toolclient.fixture.OneMember;
+import io.jangada.toolclient.fixture.Route;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Brings about each {@link ChainState}. */
 class ChainStatesIT extends BackupScenario {
@@ -119,9 +124,11 @@ class ChainStatesIT extends BackupScenario {
     @Test
     void restoredSourceBeginsAChain() throws IOException {
         SourceState lost = loseOneRevision();
-        assertSecondChain(backUp(), ChainState.RESTORED);
+        BackupHeader report = backUp();
+        assertSecondChain(report, ChainState.RESTARTED);
+        assertThat(report.getReason()).contains(Doubt.BEHIND.text());
         assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
-        assertThat(site.at(lost.revision())).isEqualTo(lost);
+        assertThat(site.restore(new Moment.AtRevision(lost.revision()), 1).state()).isEqualTo(lost);
     }
 
     @Test
@@ -129,7 +136,104 @@ class ChainStatesIT extends BackupScenario {
         loseOneRevision();
         source.put("b");
         source.put("c");
-        assertSecondChain(backUp(), ChainState.UNPROVEN);
+        assertSecondChain(backUp(), ChainState.RESTARTED);
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void cleanRestartBeginsAChainThatIsTheLatest(boolean isEtcd, boolean stopsBackup)
+            throws IOException {
+        use(isEtcd);
+        source.put("a");
+        site.start(member);
+        BackupHeader before = site.settle(member);
+        SourceState earlier = source.state();
+        if (stopsBackup) {
+            site.stopAll();
+        }
+        source.restart();
+        source.put("b");
+        if (stopsBackup) {
+            site.start(member);
+        }
+
+        assertSecondChain(site.settle(member), ChainState.RESTARTED);
+
+        assertThat(site.latest()).isEqualTo(source.state());
+        assertThat(site.restore(timeOf(before), 0).state()).isEqualTo(earlier);
+    }
+
+    @Test
+    void restartAfterAKilledWriterNeedsAChoice() throws IOException {
+        RunningBackup killed = site.start(member);
+        site.settle(member);
+        killed.killAfter(0);
+        site.stopAll();
+        source.restart();
+
+        assertThat(backUp().getReason()).contains("was killed");
+
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+    }
+
+    /* Each connection to k3s is a new run. */
+    @Test
+    void sourceWithoutRunsDoesNotFillDest() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            route.showRun(0);
+            site.schedule(BackupSite.NEVER, BackupSite.LAG);
+            site.start(List.of(route.endpoint()), FaultyDestination.Fault.NONE);
+            site.await("the expiry of chain 1", () -> {
+                source.put("a");
+                site.settle(member);
+                route.disconnect();
+                return site.linesWith("deleted the old files of chain 1") > 0
+                        && Files.notExists(site.dest.resolve(FileName.folder(1)));
+            });
+            site.settle(member);
+            site.stopAll();
+            assertThat(site.latest()).isEqualTo(source.state());
+        }
+    }
+
+    @Test
+    void listedCopyOfTheDiskFailsEachRoundUntilItStops() throws IOException {
+        ModelledSource.Disk disk = source.copyDisk();
+        try (OneMember twin = member.twin(disk.directory())) {
+            twin.stop();
+            RunningBackup command = site.start(List.of(twin.endpoint(), member.endpoint()),
+                    FaultyDestination.Fault.NONE);
+            site.settle(member);
+
+            twin.start();
+            site.awaitLine("two processes with the member ID");
+            long revision = source.put("a").revision();
+            long failureCount = command.status().failureCount();
+            site.await("more failures", () -> command.status().failureCount() > failureCount + 1);
+            assertThat(command.status().restorable().getRevision()).isLessThan(revision);
+
+            twin.stop();
+            assertThat(site.settle(member).getChain()).isOne();
+            assertThat(site.latest()).isEqualTo(source.state());
+        }
+    }
+
+    @Test
+    void listedCopyDoesNotBecomeTheLatestWhileProductionIsDown() throws IOException {
+        ModelledSource.Disk disk = source.copyDisk();
+        try (OneMember twin = member.twin(disk.directory())) {
+            twin.stop();
+            site.start(List.of(twin.endpoint(), member.endpoint()), FaultyDestination.Fault.NONE);
+            site.settle(member);
+            member.stop();
+            twin.start();
+
+            assertThat(site.settle(twin).getChain()).isEqualTo(2);
+
+            site.stopAll();
+            assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+        }
     }
 
     private SourceState loseOneRevision() throws IOException {

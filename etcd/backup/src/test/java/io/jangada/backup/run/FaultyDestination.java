@@ -42,6 +42,10 @@ record FaultyDestination(Destination real, Fault fault, Lock changes) implements
 
         void at(Call call) throws IOException;
 
+        default boolean hasConditionalWrites() {
+            return true;
+        }
+
         /** The stream that a reader of the file gets. */
         default InputStream download(String name, byte[] content) {
             return new ByteArrayInputStream(content);
@@ -78,6 +82,11 @@ record FaultyDestination(Destination real, Fault fault, Lock changes) implements
     @Override
     public void create(String name, Content content) throws IOException {
         change("create", name, () -> real.create(name, content));
+    }
+
+    @Override
+    public boolean refusesToReplace(String existing) {
+        return fault.hasConditionalWrites();
     }
 
     @Override

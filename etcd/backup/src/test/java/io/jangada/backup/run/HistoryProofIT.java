@@ -2,12 +2,11 @@
 package io.jangada.backup.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.history.HistoryProof;
 import io.jangada.backup.identity.Doubt;
-import io.jangada.backup.identity.Kinship;
 import io.jangada.backup.restore.Moment;
 import io.jangada.toolclient.connection.Connecting;
 import io.jangada.toolclient.connection.Credentials;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A restart keeps its chain, and a copy does not. A test kills etcd, and closes Jangada. */
+/** A chain is the past of a restarted cluster, but not of a copy. A test kills etcd, and closes Jangada. */
 class HistoryProofIT extends BackupScenario {
     enum Product {
         JANGADA, ETCD
@@ -32,28 +31,34 @@ class HistoryProofIT extends BackupScenario {
 
     @ParameterizedTest
     @EnumSource
-    void restartsKeepTheChainAndItsSnapshot(Product product) throws IOException {
+    void chainIsThePastOfARestartedClusterButTakesNoMoreSegments(Product product)
+            throws IOException {
         use(product == Product.ETCD);
         source.grant(1, ModelledSource.TTL_SECONDS);
         source.txn(List.of(), IntStream.range(0, 60).mapToObj(i -> "k" + i).toList(), 1);
-        site.start(member);
-        site.settle(member);
-        source.restart();
+        backUp();
         source.txn(List.of("k1"), List.of("a"), 0);
-        site.settle(member);
         source.addOrDeleteUser("early");
-        site.settle(member);
-        site.stopAll();
-
+        backUp();
         member.compact(source.state().revision());
         source.restart();
-        assertThat(doubt(member.side())).isEmpty();
-        source.grant(2, ModelledSource.TTL_SECONDS);
-        source.addOrDeleteUser("late");
 
-        assertThat(backUp().getChain()).as("%s", site).isOne();
-        assertThat(site.linesWith("saved a snapshot")).isOne();
-        assertThat(site.latest()).isEqualTo(source.state());
+        assertThat(doubt(member.side())).isEmpty();
+        assertThat(site.job().proof(member.side()).doubtToAppend(site.files.chain(1, 0)))
+                .contains(Doubt.NO_RUN);
+    }
+
+    @Test
+    void chainThatFollowsARestartVouchesForItsPredecessorAfterACompaction() throws IOException {
+        source.put("a");
+        backUp();
+        source.restart();
+        member.compact(source.put("a").revision());
+        assertThat(doubt(member.side())).contains(Doubt.COMPACTED);
+
+        backUp();
+
+        assertThat(doubt(member.side())).isEmpty();
     }
 
     @ParameterizedTest
@@ -93,8 +98,7 @@ class HistoryProofIT extends BackupScenario {
         member.put("z", "two");
 
         assertThat(backUp().getReason()).contains(Doubt.OTHER_KEYS.text());
-        List<Chain> chains = site.files.chains();
-        assertThat(Kinship.of(chains.getFirst(), chains.getLast())).isEqualTo(Kinship.SAME_ADDRESS);
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
     }
 
     @Test
@@ -150,21 +154,6 @@ class HistoryProofIT extends BackupScenario {
         assertThat(doubt(member.side())).contains(Doubt.COMPACTED);
     }
 
-    @Test
-    void witnessOutlastsACompactionButSpeaksOnlyForItsRevision() throws IOException {
-        long older = source.put("a").revision();
-        long end = source.put("a").revision();
-        backUp();
-        HistoryProof proof = new HistoryProof(member.side(), site.files, folder);
-        var ofOlder = proof.witness(older).orElseThrow();
-        var ofEnd = proof.witness(end).orElseThrow();
-
-        member.compact(source.put("a").revision());
-
-        assertThat(ofEnd.doubt(site.files.chain(1, 0))).isEmpty();
-        assertThat(ofOlder.doubt(site.files.chain(1, 0))).contains(Doubt.NOT_COMPARED);
-    }
-
     /* Afterwards the member has no content, but a higher term and index than the chain. */
     private void emptyAndCatchUp() throws IOException {
         long index = member.side().status().getRaftIndex();
@@ -180,6 +169,7 @@ class HistoryProofIT extends BackupScenario {
     }
 
     private Optional<Doubt> doubt(Side side) throws IOException {
-        return new HistoryProof(side, site.files, folder).doubtToAppend(site.files.chain(1, 0));
+        return new HistoryProof(side, site.files, folder).doubtAsPast(site.files.chain(1, 0),
+                site.files.chains());
     }
 }

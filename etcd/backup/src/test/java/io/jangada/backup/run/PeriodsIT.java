@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which retention period a command without {@code --keep} applies, if DEST has several chains. */
 class PeriodsIT extends BackupScenario {
@@ -46,8 +47,8 @@ class PeriodsIT extends BackupScenario {
 
     /* Chain 2 is a true past of production, which has restarted. */
     @ParameterizedTest
-    @CsvSource({"false, 2", "true, 3"})
-    void productionKeepsItsPeriodAfterAnIdleDrill(boolean hasGap, long chain) throws IOException {
+    @ValueSource(booleans = {false, true})
+    void productionKeepsItsPeriodAfterAnIdleDrill(boolean hasGap) throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk drill = source.copyDisk();
             source.put("kept");
@@ -63,12 +64,12 @@ class PeriodsIT extends BackupScenario {
                 leaveGap();
             }
 
-            assertWithoutKeep(route, chain, BackupSite.NEVER);
+            assertWithoutKeep(route, 3, BackupSite.NEVER);
         }
     }
 
     @Test
-    void returnToAnEarlierChainKeepsARaisedPeriod() throws IOException {
+    void returnToAnEarlierChainAppliesOnlyThatChainsPeriod() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             source.put("undone");
@@ -83,7 +84,7 @@ class PeriodsIT extends BackupScenario {
             source.startOn(first);
             route.showRun(1);
 
-            assertWithoutKeep(route, 1, BackupSite.NEVER);
+            assertWithoutKeep(route, 1, SHORT);
         }
     }
 
@@ -128,7 +129,7 @@ class PeriodsIT extends BackupScenario {
                 }
             });
 
-            assertThat(site.settle(member).getChain()).isEqualTo(2);
+            assertThat(site.settle(member).getChain()).isEqualTo(3);
         } finally {
             answer.complete(null);
         }

@@ -31,7 +31,7 @@ final class RandomBackup {
     private static final Duration OTHER_KEEP = Duration.ofMillis(200);
 
     private enum Harm {
-        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE, SECOND_COMMAND_WITH_OTHER_FLAGS, DRILL, OLD_FILES_DELETED, OLD_FILES_ARCHIVED, NO_DELETIONS, CUT_DOWNLOADS, QUIET_RESTART, IDLE, UNDO, ROLLBACK, SPLIT_BRAIN
+        KILL, STOP, SECOND_COMMAND, FULL, CUT_OFF, LOST_ANSWERS, DAMAGE, REMOVAL, CLOCK_FORWARD, CLOCK_BACK, RESTART, RESTORE, SECOND_COMMAND_WITH_OTHER_FLAGS, DRILL, OLD_FILES_DELETED, OLD_FILES_ARCHIVED, NO_DELETIONS, CUT_DOWNLOADS, QUIET_RESTART, IDLE, UNDO, ROLLBACK, SPLIT_BRAIN, CLONE
     }
 
     private final OneMember member;
@@ -160,7 +160,11 @@ final class RandomBackup {
             case RESTORE -> restoreSource();
             case QUIET_RESTART -> restartQuietly();
             case SECOND_COMMAND_WITH_OTHER_FLAGS -> startWithOtherFlags();
-            case DRILL -> drill();
+            case DRILL -> drill(() -> member.copy(random.nextBoolean() ? 0 : 1_000_000));
+            case CLONE -> {
+                ModelledSource.Disk disk = source.copyDisk();
+                drill(() -> member.twin(disk.directory()));
+            }
             case IDLE -> idle();
             case UNDO -> undo();
             case ROLLBACK -> rollBack();
@@ -190,9 +194,11 @@ final class RandomBackup {
         }
         source.restart();
         writes.put("restarted");
-        long next = checkLatest().getChain();
-        if (!checks.isDamaged(chain)) {
-            assertThat(next).as("the chain after a restart").isEqualTo(chain);
+        BackupHeader next = checkLatest();
+        if (!checks.isDamaged(chain) && next.getChain() != chain) {
+            assertThat(next.getRetention().getAncestry().getSameSourceList())
+                    .as("the chains before a restart")
+                    .contains(chain);
         }
     }
 
@@ -220,20 +226,26 @@ final class RandomBackup {
                 Duration.ofMillis(500), OTHER_KEEP, site.folder, site.clock);
     }
 
-    /* The copy's command starts while the copy may still equal production, whose command may be down. */
-    private void drill() throws IOException {
+    private interface Copy {
+        OneMember start() throws IOException;
+    }
+
+    /* The copy's command starts while the copy may still equal production, whose command may be down. It runs until it prunes. */
+    private void drill(Copy maker) throws IOException {
         calmDown();
         if (random.nextInt(3) == 0) {
             site.stopAll();
         }
-        try (OneMember copy = member.copy(random.nextBoolean() ? 0 : 1_000_000);
+        try (OneMember copy = maker.start();
                 RunningBackup command = site.startApart(List.of(copy.endpoint()), Fault.NONE,
                         otherFlags())) {
             SourceState first = SourceState.of(copy);
             site.settle(copy.side(), () -> List.of(command));
             copy.put("drill", "");
-            checks.addCopy(site.settle(copy.side(), () -> List.of(command)).getChain(),
-                    List.of(first, SourceState.of(copy)));
+            long chain = site.settle(copy.side(), () -> List.of(command)).getChain();
+            checks.addCopy(chain, List.of(first, SourceState.of(copy)));
+            site.await("the copy's pruning",
+                    () -> site.linesWith("deleted the old files of chain " + chain + ":") > 0);
             if (random.nextBoolean()) {
                 checkLatest();
             }
@@ -345,7 +357,7 @@ final class RandomBackup {
         } while (source.state().revision() <= oldRevision && random.nextInt(20) > 0);
     }
 
-    /* A command reaches both halves. It must record nothing of the second, unless the operator keeps that one. */
+    /* A command reaches both halves, which have one member ID. It must record nothing until the operator stops one. */
     private void splitBrain() throws IOException {
         calmDown();
         site.stopAll();
@@ -357,13 +369,13 @@ final class RandomBackup {
             otherWrites.history().add(other.state(), site.clock.millis());
             settle();
             site.stopAll();
+            long refusalCount = site.linesWith("two processes");
             site.start(List.of(endpoints.getFirst(), twin.endpoint()), Fault.NONE);
             for (RandomWrites half : List.of(writes, otherWrites)) {
                 half.put("split");
                 half.sendSome();
             }
-            writeUntilSnapshot();
-            checkLatest();
+            site.await("a refusal", () -> site.linesWith("two processes") > refusalCount);
             if (random.nextBoolean()) {
                 site.note("  the operator keeps the other half");
                 history.continueWith(otherWrites.history());
@@ -390,15 +402,18 @@ final class RandomBackup {
         source.restore(latest.getFirst().file(), source.state(), 0);
     }
 
-    /* After a drill or a restore of the source, the user may have to name the chain. */
+    /* After a drill, a restore, or a restart beside a killed command or a damaged chain, the user may have to name the chain. */
     private Optional<BackupSite.Restored> latest() throws IOException {
         long chain = settle().getChain();
         try {
             return Optional.of(site.restore(new Moment.Latest(),
-                    Stream.of(Harm.RESTORE, Harm.DRILL, Harm.ROLLBACK, Harm.SPLIT_BRAIN)
+                    Stream.of(Harm.RESTART, Harm.RESTORE, Harm.DRILL, Harm.CLONE, Harm.ROLLBACK,
+                            Harm.SPLIT_BRAIN)
                             .anyMatch(harm -> site.linesWith("fault: " + harm) > 0)
-                                    ? chain
-                                    : 0));
+                            || (checks.hasHarmedFiles()
+                                    && site.linesWith("fault: QUIET_RESTART") > 0)
+                                            ? chain
+                                            : 0));
         } catch (CommandFailure refused) {
             site.files.progress().ifNews(List.of(refused.text()),
                     List.of(refused.text() + refused.details()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.restore.Moment;
+import io.jangada.backup.run.FaultyDestination.Fault;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.fixture.Route;
 import io.jangada.toolclient.output.CommandFailure;
@@ -26,11 +27,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RandomChainsIT extends BackupScenario {
     private static final int STEPS = 14;
+    private static final Duration FIRST_KEEP = Duration.ofDays(30);
     /** One in so many commands raises the retention period. The others get no {@code --keep}. */
     private static final int RAISE_STEPS = 4;
 
     private enum Step {
-        WRITE, GAP, RESTART, DISK_ROLLBACK, VM_ROLLBACK, DRILL
+        WRITE, GAP, RESTART, DISK_ROLLBACK, VM_ROLLBACK, DRILL, CLONE
     }
 
     private record Machine(ModelledSource.Disk disk, int run) {}
@@ -39,11 +41,13 @@ class RandomChainsIT extends BackupScenario {
     /** The last state in each of production's chains. */
     private final SortedMap<Long, SourceState> ends = new TreeMap<>();
     private SplittableRandom random = new SplittableRandom(0);
-    private Duration keep = Duration.ofDays(30);
+    private Duration keep = FIRST_KEEP;
     private int keyCount;
     private int runCount = 1;
     private long chain;
     private boolean hasOneHistory = true;
+    /** A VM that returns to an earlier run continues that run's chain, with its period. */
+    private boolean mayHaveOldPeriod;
     /** The manual admits that a compaction can hide a rollback. */
     private boolean mayHideRollback;
 
@@ -64,7 +68,9 @@ class RandomChainsIT extends BackupScenario {
                     site.omitKeep();
                 }
                 BackupHeader end = backUp(route);
-                assertThat(end.getRetention().getKeepMillis()).isEqualTo(keep.toMillis());
+                assertThat(end.getRetention().getKeepMillis())
+                        .isBetween((mayHaveOldPeriod ? FIRST_KEEP : keep).toMillis(),
+                                keep.toMillis());
                 check(step, end.getChain());
                 saveSometimes(route);
             }
@@ -93,8 +99,12 @@ class RandomChainsIT extends BackupScenario {
                 rollBack();
                 route.showRun(++runCount);
             }
-            case VM_ROLLBACK -> route.showRun(rollBack().run());
+            case VM_ROLLBACK -> {
+                route.showRun(rollBack().run());
+                mayHaveOldPeriod = true;
+            }
             case DRILL -> drill();
+            case CLONE -> cloneAtTheSameAddress(route);
         }
     }
 
@@ -119,9 +129,26 @@ class RandomChainsIT extends BackupScenario {
         hasOneHistory = false;
     }
 
+    /* The clone's command finds a stopped chain with its own identity, and prunes with a short period. */
+    private void cloneAtTheSameAddress(Route route) throws IOException {
+        Machine production = new Machine(source.copyDisk(), route.run());
+        route.showRun(++runCount);
+        put(1);
+        site.schedule(Duration.ofMillis(200), Duration.ofMillis(400));
+        site.start(List.of(route.endpoint()), Fault.NONE);
+        long own = site.settle(member).getChain();
+        assertThat(own).as("the clone's chain").isNotIn(ends.keySet());
+        site.await("pruning",
+                () -> site.linesWith("deleted the old files of chain " + own + ":") > 0);
+        site.stopAll();
+        source.startOn(production.disk());
+        route.showRun(production.run());
+        hasOneHistory = false;
+    }
+
     private void check(Step step, long next) throws IOException {
         // Once a rollback has led back to an older chain, the source may also fit a newer one.
-        if (Set.of(Step.WRITE, Step.DRILL, Step.RESTART).contains(step)
+        if (Set.of(Step.WRITE, Step.DRILL, Step.CLONE).contains(step)
                 && chain == ends.lastKey()) {
             assertThat(next).as("the chain after a harmless step").isEqualTo(chain);
         }

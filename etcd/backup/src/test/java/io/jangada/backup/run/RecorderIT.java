@@ -2,23 +2,19 @@
 package io.jangada.backup.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.BackupSegment;
 import io.jangada.backup.chain.FileName;
 import io.jangada.backup.chain.Segment;
-import io.jangada.backup.history.HistoryProof;
-import io.jangada.backup.history.Witness;
 import io.jangada.backup.restore.Moment;
 import io.jangada.backup.run.FaultyDestination.Fault;
 import io.jangada.backup.run.Recorder.State;
 import io.jangada.toolclient.connection.EtcdClient;
-import io.jangada.toolclient.fixture.OneMember;
-import io.jangada.toolclient.reader.Continuity;
+import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.reader.Side;
-import io.jangada.toolclient.reader.Tail;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -32,8 +28,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idle rounds, takeovers and outages of DEST, round by round on a stepped clock. */
 class RecorderIT extends BackupScenario {
@@ -243,14 +237,13 @@ class RecorderIT extends BackupScenario {
     @Test
     void pausedWriterAddsNoHeartbeatOnceItsChainHasASuccessor() throws IOException {
         rounds(1, writer);
-        source.restart();
         source.put("a");
         member.compact(source.put("b").revision());
         site.clock.step(Duration.ofHours(1));
         assertThat(backUp().getChain()).isEqualTo(2);
 
-        writer.recorder.unfollow();
-        writer.recorder.store();
+        assertThat(new StaleWriter(writer.job, writer.recorder.last().header()).obstacle(true))
+                .contains(Appender.Outcome.REPLACED);
 
         assertThat(site.latest()).isEqualTo(source.state());
     }
@@ -286,42 +279,16 @@ class RecorderIT extends BackupScenario {
     }
 
     @Test
-    void memberThatRestartsWhileDestFailsKeepsItsChain() throws IOException {
+    void memberThatRestartsWhileDestFailsEndsItsChainAfterTheBuffer() throws IOException {
         writer.inject(Fault.CUT_OFF);
         SourceState before = putAndCompact();
         source.restart();
-        assertThat(writer.reconnect()).isTrue();
-        assertStoredAfterTheOutage(List.of(before, putAndCompact()));
-    }
 
-    @Test
-    void seamsHaveALimitAndNothingIsStoredAfterOneWithOtherContent() throws IOException {
-        Witness foreign;
-        try (OneMember other = OneMember.jangada(folder)) {
-            long revision = new ModelledSource(other).put("other").revision();
-            foreign = new HistoryProof(other.side(), site.files, folder).witness(revision)
-                    .orElseThrow();
-        }
-        Side side = member.side();
-        try (Appender appender = new Appender(writer.job, writer.recorder.last())) {
-            appender.follow(side, () -> Set.of(1L), new Continuity(Tail.of(appender.tip())));
-            SourceState proved = source.put("a");
-            appender.add(writer.observe(), side);
-            for (int seam = 0; seam < Seams.COUNT_MAX; seam++) {
-                assertThat(appender.canFollowAgain()).isTrue();
-                appender.addSeam(foreign);
-            }
-            assertThat(appender.canFollowAgain()).isFalse();
-            appender.follow(side, () -> Set.of(2L), new Continuity(Tail.of(appender.tip())));
-            source.put("b");
-            appender.add(writer.observe(), side);
+        assertThat(writer.reconnect()).isFalse();
 
-            assertThat(appender.flush()).isEqualTo(Appender.Outcome.UNPROVEN);
-
-            assertThat(appender.last().header().getRunsList()).containsExactly(1L);
-            assertThat(appender.leases()).as("the permission for a snapshot").isEmpty();
-            assertThat(site.latest()).isEqualTo(proved);
-        }
+        writer.inject(Fault.NONE);
+        assertThat(writer.recorder.store()).isEqualTo(State.STORED);
+        assertThat(site.at(before.revision())).isEqualTo(before);
     }
 
     @Test
@@ -329,11 +296,9 @@ class RecorderIT extends BackupScenario {
         SteppedRecorder second = start();
         long revision = source.put("a").revision();
         writer.round();
-        rewriteLastSegment(segment -> {
-            segment.getHeaderBuilder().clearRuns();
-            segment.getRevisionsBuilder(0).getEventsBuilder(0).getKvBuilder()
-                    .setValue(ByteString.copyFromUtf8("clone"));
-        });
+        rewriteLastSegment(
+                segment -> segment.getRevisionsBuilder(0).getEventsBuilder(0).getKvBuilder()
+                        .setValue(ByteString.copyFromUtf8("clone")));
 
         assertThat(second.round()).isEqualTo(State.LOST);
 
@@ -344,18 +309,24 @@ class RecorderIT extends BackupScenario {
     }
 
     @Test
-    void equalEventsAllowATakeoverWithoutASharedRunOrASource() throws IOException {
+    void equalEventsAllowNoTakeoverWithoutASharedRun() throws IOException {
         SteppedRecorder second = start();
         source.put("a");
         writer.round();
         rewriteLastSegment(segment -> segment.getHeaderBuilder().clearRuns());
-        second.round();
-        source.put("a");
-        second.round();
-        second.recorder.unfollow();
 
-        assertThat(Stream.generate(second.recorder::store).limit(3)).endsWith(State.STORED);
-        assertThat(site.latest()).isEqualTo(source.state());
+        assertThat(second.round()).isEqualTo(State.LOST);
+    }
+
+    @Test
+    void secondCommandExitsOnAStoreWithoutConditionalWrites() throws IOException {
+        SteppedRecorder second = start();
+        second.hasConditionalWrites = false;
+        source.put("a");
+        writer.round();
+
+        assertThatThrownBy(second::round).isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("has no conditional writes");
     }
 
     @Test
@@ -386,68 +357,6 @@ class RecorderIT extends BackupScenario {
         writer.recorder.store();
         assertThat(start().recorder.isWriter()).isTrue();
         assertThat(site.verify()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void bufferWithASeamOutlastsAnotherCommandsSegments(boolean passesSeam) throws IOException {
-        SteppedRecorder second = start();
-        second.recorder.stopWaiting();
-        source.put("a");
-        second.round();
-        writer.inject(Fault.CUT_OFF);
-        SourceState before = putAndCompact();
-        second.inject(Fault.CUT_OFF);
-        second.round();
-        source.restart();
-        assertThat(writer.reconnect()).isTrue();
-        if (passesSeam) {
-            second.inject(Fault.NONE);
-            assertThat(second.reconnect()).isTrue();
-            source.put("a");
-            assertThat(second.round()).isEqualTo(State.STORED);
-        }
-        SourceState after = putAndCompact();
-        writer.inject(Fault.NONE);
-
-        assertThat(Stream.generate(writer::round).limit(3)).containsOnly(State.WAITING);
-        assertStoredAfterTheOutage(List.of(before, after));
-    }
-
-    @Test
-    void commandWithoutABacklogBuffersAfterARestartWhileDestFails() throws IOException {
-        assertStoredAfterTheOutage(List.of(putAfterASeam()));
-    }
-
-    @Test
-    void readErrorAtASeamKeepsTheBuffer() throws IOException {
-        SourceState buffered = putAfterASeam();
-        failComparisons(1);
-        assertStoredAfterTheOutage(List.of(buffered));
-    }
-
-    @Test
-    void comparisonThatAlwaysFailsEndsTheChain() throws IOException {
-        putAfterASeam();
-        failComparisons(Job.COMPARISON_RETRIES_MAX);
-        assertThat(writer.round()).isEqualTo(State.LOST);
-    }
-
-    private SourceState putAfterASeam() throws IOException {
-        writer.inject(Fault.CUT_OFF);
-        source.restart();
-        assertThat(writer.reconnect()).isTrue();
-        return putAndCompact();
-    }
-
-    private void failComparisons(int count) {
-        writer.inject(call -> {
-            if (call.name().contains("snapshot")) {
-                // An unchecked error skips the pauses of the download.
-                throw new UncheckedIOException(new IOException("SlowDown"));
-            }
-        });
-        assertThat(Stream.generate(writer::round).limit(count)).containsOnly(State.FAILED);
     }
 
     /* Makes the segment look like one of another writer. */

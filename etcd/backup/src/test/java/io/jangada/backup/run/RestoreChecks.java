@@ -136,7 +136,7 @@ final class RestoreChecks {
                 .map(chain -> "chain " + chain + " cannot restore its latest moment").toList();
     }
 
-    private boolean hasHarmedFiles() {
+    boolean hasHarmedFiles() {
         return !damagedChains.isEmpty() || firstKeptReport > 0;
     }
 
@@ -212,7 +212,9 @@ final class RestoreChecks {
     private boolean mayBeAmbiguous(Moment moment) {
         return site.linesWith("beginning chain") > 1
                 && (!(moment instanceof Moment.Latest) || hasHarmedFiles()
-                        || Stream.of("RESTORE", "RESTART", "DRILL", "ROLLBACK", "SPLIT_BRAIN")
+                        || Stream
+                                .of("RESTORE", "RESTART", "DRILL", "CLONE", "ROLLBACK",
+                                        "SPLIT_BRAIN")
                                 .anyMatch(harm -> site.linesWith("fault: " + harm) > 0));
     }
 

@@ -7,15 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.Chain;
-import io.jangada.backup.history.Witness;
 import io.jangada.backup.identity.Doubt;
-import io.jangada.backup.identity.Kinship;
 import io.jangada.backup.restore.Moment;
 import io.jangada.backup.run.FaultyDestination.Fault;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.fixture.Route;
 import io.jangada.toolclient.reader.Download;
-import io.jangada.toolclient.reader.Side;
 import io.jangada.toolclient.reader.Tail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,7 +119,7 @@ class RollbacksIT extends BackupScenario {
     /* The source is behind the newest chain, but fits an older one. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rollbackIsRecordedAgainstTheNewestChain(boolean hasSameRun) throws Exception {
+    void rollbackDoesNotFollowTheNewestChain(boolean hasSameRun) throws Exception {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             source.put("kept");
             Callable<BackupHeader> backUp = () -> hasSameRun ? backUp(route) : backUp();
@@ -137,7 +134,7 @@ class RollbacksIT extends BackupScenario {
             BackupHeader end = backUp.call();
 
             assertThat(end.getChain()).isEqualTo(3);
-            assertThat(end.getDivergedChain()).isEqualTo(2);
+            assertDoesNotFollow(end, 2);
         }
     }
 
@@ -156,7 +153,7 @@ class RollbacksIT extends BackupScenario {
         BackupHeader next = backUp();
 
         assertThat(next.getChain()).isEqualTo(3);
-        assertThat(next.getDivergedChain()).isZero();
+        assertThat(next.getRetention().getAncestry().getSameSourceList()).containsExactly(1L);
     }
 
     /* The disk fits the end of chain 1, but so would any copy of it. */
@@ -180,7 +177,7 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    /* Each connection reaches another member, so each chain knows only one of the runs. */
+    /* Each connection reaches another member, so each chain knows only one of the runs, and follows the chain before it. */
     @Test
     void balancerLeadsBackToNoEarlierChain() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
@@ -192,16 +189,15 @@ class RollbacksIT extends BackupScenario {
                 source.restart(); // One member must have a new term for each run that it shows.
                 route.showRun(run);
                 source.put("again");
-
-                assertThat(backUp(route).getChain()).isEqualTo(2);
+                assertThat(backUp(route).getChain()).isEqualTo(site.files.chains().size());
             }
             assertThat(site.latest()).isEqualTo(source.state());
         }
     }
 
-    /* Only chain 1 ends in the run to which the VM returns. */
+    /* The VM returns to the run of chains 1 and 2. */
     @Test
-    void rollbackToAnEarlierRunIsRecordedAgainstTheNewestChain() throws IOException {
+    void rollbackToAnEarlierRunIsRecordedAgainstThatRunsLastChain() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             source.put("kept");
             backUp(route);
@@ -211,14 +207,15 @@ class RollbacksIT extends BackupScenario {
             backUp(route);
             source.restart();
             route.showRun(route.run() + 1);
-            assertThat(backUp(route).getChain()).isEqualTo(2);
+            assertThat(backUp(route).getChain()).isEqualTo(3);
             source.startOn(older);
             route.showRun(route.run() - 1);
 
             BackupHeader end = backUp(route);
 
-            assertThat(end.getChain()).isEqualTo(3);
+            assertThat(end.getChain()).isEqualTo(4);
             assertThat(end.getDivergedChain()).isEqualTo(2);
+            assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
         }
     }
 
@@ -283,7 +280,7 @@ class RollbacksIT extends BackupScenario {
     /* Behind a balancer, a member's run outlasts the rollback of its VM. With enough writes, the source passes the end of chain 1. */
     @ParameterizedTest
     @ValueSource(ints = {1, 25})
-    void revertedSourceKeepsItsNewChain(int putCount) throws IOException {
+    void revertedSourceNeverReturnsToItsOldChain(int putCount) throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(20);
@@ -293,15 +290,17 @@ class RollbacksIT extends BackupScenario {
                 source.restart();
                 route.showRun(run);
                 IntStream.range(0, run == 1 ? putCount : 1).forEach(_ -> source.put("again"));
-
-                assertThat(backUp(route).getChain()).isEqualTo(2);
+                assertThat(backUp(route).getRetention().getAncestry().getSameSourceList())
+                        .doesNotContain(1L);
+                assertThat(site.files.chain(1, 0).last().orElseThrow().header().getRevision())
+                        .isEqualTo(21);
             }
         }
     }
 
-    /* Chain 3 inherits the drill's divergence from chain 1, whose member the balancer picks again. */
+    /* The balancer picks the member of chain 1 again. */
     @Test
-    void balancerKeepsTheChainThatFollowsADrill() throws IOException {
+    void balancerLeadsToTheChainThatFollowsADrill() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk drill = source.copyDisk();
             putMany(2);
@@ -318,14 +317,14 @@ class RollbacksIT extends BackupScenario {
             source.restart();
             route.showRun(1);
 
-            assertThat(backUp(route).getChain()).isEqualTo(3);
+            assertThat(backUp(route).getRetention().getAncestry().getSameSourceList()).contains(3L);
         }
     }
 
     /* The source fits chain 1, whose end it has compacted. But chain 2 is its past. */
     @ParameterizedTest
     @CsvSource({"false, 0", "true, 0", "true, 9"})
-    void secondRollbackIsRecordedAgainstTheSecondChain(boolean hasSameRun, int laterPuts)
+    void secondRollbackDoesNotFollowTheSecondChain(boolean hasSameRun, int laterPuts)
             throws Exception {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             Callable<BackupHeader> backUp = () -> hasSameRun ? backUp(route) : backUp();
@@ -339,11 +338,11 @@ class RollbacksIT extends BackupScenario {
             source.compact(source.state().revision());
             ModelledSource.Disk second = source.copyDisk();
             putMany(5);
-            assertThat(backUp.call().getChain()).isEqualTo(2);
+            long last = backUp.call().getChain();
             source.startOn(second);
             IntStream.range(0, laterPuts).forEach(_ -> source.put("later"));
 
-            assertThat(backUp.call().getDivergedChain()).isEqualTo(2);
+            assertDoesNotFollow(backUp.call(), last);
         }
     }
 
@@ -365,31 +364,8 @@ class RollbacksIT extends BackupScenario {
         assertThat(backUp().getChain()).isEqualTo(3);
     }
 
-    /* Only the connection shows a run, and it must not hide the newer chain. */
     @Test
-    void sourceWithoutAStartTimeFindsItsNewerChain() throws IOException {
-        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
-            route.showRun(0);
-            backUp(route);
-            Side side = route.side();
-            try (SteppedRecorder suspended = new SteppedRecorder(site, side, Duration.ofHours(1))) {
-                suspended.round();
-                suspended.recorder.markStop();
-                suspended.recorder.store();
-                putMany(3);
-                source.compact(source.state().revision());
-                assertThat(backUp(route).getChain()).isEqualTo(2);
-                List<Chain> chains = site.files.chains();
-
-                assertThat(side.isConnectedSince(
-                        chains.getFirst().last().orElseThrow().header().getRunsList())).isTrue();
-                assertThat(new Candidates(chains, side).first()).contains(chains.getLast());
-            }
-        }
-    }
-
-    @Test
-    void rollbackIsNotRecordedAgainstADrillElsewhere() throws IOException {
+    void rollbackFollowsNeitherItsOldChainNorADrillElsewhere() throws IOException {
         ModelledSource.Disk older = source.copyDisk();
         source.put("undone");
         backUp();
@@ -400,7 +376,7 @@ class RollbacksIT extends BackupScenario {
         }
         source.startOn(older);
 
-        assertThat(backUp().getDivergedChain()).isOne();
+        assertThat(backUp().getRetention().getAncestry().getSameSourceList()).isEmpty();
     }
 
     private Optional<Doubt> doubtAsPast(Route route, long chain) throws IOException {
@@ -451,9 +427,9 @@ class RollbacksIT extends BackupScenario {
             source.addOrDeleteUser("user");
             source.ofTwin(twin, shared).addOrDeleteUser("user");
             backUp();
-            Witness witness = site.job().proof(twin.side()).witness(1).orElseThrow();
-
-            assertThat(witness.doubt(site.files.chain(1, 0))).isEmpty();
+            assertThat(site.job().proof(twin.side()).doubtAsPast(site.files.chain(1, 0),
+                    site.files.chains()))
+                    .isEmpty();
         }
     }
 
@@ -534,6 +510,12 @@ class RollbacksIT extends BackupScenario {
         assertThat(site.linesWith("saved a snapshot")).isOne();
     }
 
+    private void assertDoesNotFollow(BackupHeader end, long undone) {
+        assertThat(end.getChain()).isGreaterThan(undone);
+        assertThat(end.getRetention().getAncestry().getSameSourceList()).doesNotContain(undone);
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+    }
+
     private void putMany(int count) {
         IntStream.range(0, count).forEach(i -> source.put("kept" + i));
     }
@@ -543,6 +525,6 @@ class RollbacksIT extends BackupScenario {
         assertThat(chains).as("%s", site).hasSize(2);
         assertThat(site.restore(new Moment.Latest(), 1).state()).isEqualTo(undone);
         assertThat(site.restore(new Moment.Latest(), 2).state()).isEqualTo(SourceState.of(member));
-        assertThat(Kinship.of(chains.getFirst(), chains.getLast())).isEqualTo(Kinship.SAME_ADDRESS);
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
     }
 }

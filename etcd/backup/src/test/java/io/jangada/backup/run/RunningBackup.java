@@ -31,9 +31,9 @@ final class RunningBackup implements AutoCloseable {
         var client = new EtcdClient(endpoints, Connecting.plain(60_000),
                 new Credentials("root", "secret", ""));
         Job usual = new Job(files.apply(this::maybeDie), settings, new BackupStatus());
-        // Tests often wait for a heartbeat, so it comes after few idle rounds.
+        // Tests often wait for a heartbeat, so it comes after few idle rounds. They also name chains by small numbers.
         backup = new Backup(client, new Job(usual.files(), settings, usual.status(),
-                usual.history(), settings.lagMax()));
+                usual.history(), settings.lagMax(), last -> last + 1));
         run = CompletableFuture.runAsync(() -> {
             try (client) {
                 backup.run();

@@ -18,6 +18,7 @@ final class SteppedRecorder implements AutoCloseable {
     final Job job;
     final Recorder recorder;
     final Upkeep upkeep;
+    boolean hasConditionalWrites = true;
     private final Side side;
     private final AtomicInteger requestCount = new AtomicInteger();
     private Observer observer;
@@ -30,10 +31,19 @@ final class SteppedRecorder implements AutoCloseable {
     }
 
     SteppedRecorder(BackupSite site, Side side, Duration keep) throws IOException {
-        var counted = new FaultyDestination(site.files.destination(), call -> {
-            requestCount.addAndGet(call.isDone() ? 0 : 1);
-            fault.at(call);
-        }, new ReentrantReadWriteLock().readLock());
+        var counted = new FaultyDestination(site.files.destination(),
+                new FaultyDestination.Fault() {
+                    @Override
+                    public void at(FaultyDestination.Call call) throws IOException {
+                        requestCount.addAndGet(call.isDone() ? 0 : 1);
+                        fault.at(call);
+                    }
+
+                    @Override
+                    public boolean hasConditionalWrites() {
+                        return hasConditionalWrites;
+                    }
+                }, new ReentrantReadWriteLock().readLock());
         job = new Job(new ChainFiles(counted, site.files.progress()),
                 new BackupSettings(ROUND.multipliedBy(2),
                         Duration.ofHours(6), keep, site.job().settings().tempDir(),

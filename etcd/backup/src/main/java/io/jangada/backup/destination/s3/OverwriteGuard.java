@@ -19,8 +19,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * it. Until the store has proved that it enforces the header, the guard also looks for the object before each attempt. Two writers can
  * then collide only if both look before either write arrives. Thread-safe: its state is atomic.
  *
- * <p>A writer that then reads back the other's file stands by, and loses nothing. A later overwrite goes unnoticed, and loses the
- * revisions that only the first file had. If the first writer appends to its lost file, the checksums break until the next snapshot.
+ * <p>On a store that does not enforce the header, a command therefore exits as soon as it sees another one write.
  */
 final class OverwriteGuard {
     private static final ExecutionAttribute<Runnable> LOOKUP = new ExecutionAttribute<>(
@@ -70,6 +69,25 @@ final class OverwriteGuard {
         send(key, write, ofCompletions);
     }
 
+    /** Whether the store enforces the header. {@code repeated} puts an existing object with the same bytes. */
+    boolean isEnforced(Write repeated) {
+        try {
+            repeated.send(conditional());
+            return false;
+        } catch (S3Exception refused) {
+            if (refused.statusCode() != HttpURLConnection.HTTP_PRECON_FAILED
+                    && !isNotImplemented(refused)) {
+                throw refused;
+            }
+            return !isNotImplemented(refused);
+        }
+    }
+
+    private static boolean isNotImplemented(S3Exception refused) {
+        return refused.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED
+                || S3Errors.code(refused).equals("NotImplemented");
+    }
+
     private void send(String key, Write write, AtomicReference<Support> support) {
         if (support.get() != Support.REJECTED) {
             try {
@@ -79,8 +97,7 @@ final class OverwriteGuard {
                                 () -> requireAbsentIfPermitted(key)));
                 return;
             } catch (S3Exception refused) {
-                if (refused.statusCode() != HttpURLConnection.HTTP_NOT_IMPLEMENTED
-                        && !S3Errors.code(refused).equals("NotImplemented")) {
+                if (!isNotImplemented(refused)) {
                     throw refused;
                 }
             }

@@ -128,6 +128,18 @@ public final class S3Destination implements Destination {
     }
 
     @Override
+    public boolean refusesToReplace(String existing) throws IOException {
+        S3Upload upload = new S3Upload(client, address, address.key(existing), stallMax,
+                encryption);
+        try (InputStream in = read(existing)) {
+            in.transferTo(upload);
+            return upload.isRefusedBy(guard);
+        } finally {
+            upload.abort();
+        }
+    }
+
+    @Override
     public void delete(String name) throws IOException {
         deletion.delete(address.key(name));
     }

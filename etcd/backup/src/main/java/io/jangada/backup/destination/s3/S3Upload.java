@@ -64,14 +64,8 @@ final class S3Upload extends OutputStream {
     /** Creates the object, unless its key is taken. */
     void finish(OverwriteGuard guard) throws IOException {
         if (uploadId == null) {
-            String md5 = md5();
-            S3Errors.run(ACTION, address, () -> guard.put(key,
-                    options -> client.putObject(request -> request.bucket(address.bucket()).key(key)
-                            .serverSideEncryption(encryption.algorithm())
-                            .ssekmsKeyId(encryption.kmsKeyId())
-                            .contentMD5(md5).overrideConfiguration(
-                                    options.apiCallAttemptTimeout(timeLimit()).build()),
-                            body())));
+            OverwriteGuard.Write put = wholePut();
+            S3Errors.run(ACTION, address, () -> guard.put(key, put));
             return;
         }
         sendPart();
@@ -81,6 +75,23 @@ final class S3Upload extends OutputStream {
                                 .uploadId(uploadId).multipartUpload(all -> all.parts(parts))
                                 .overrideConfiguration(options.build()))));
         uploadId = null;
+    }
+
+    /** Repeats the write of an existing object with the same bytes, and returns whether the store refuses that. */
+    boolean isRefusedBy(OverwriteGuard guard) throws IOException {
+        if (uploadId != null) {
+            throw new IOException(key + " is too large for a test of conditional writes");
+        }
+        OverwriteGuard.Write put = wholePut();
+        return S3Errors.call(ACTION, address, () -> guard.isEnforced(put));
+    }
+
+    private OverwriteGuard.Write wholePut() throws IOException {
+        String md5 = md5();
+        return options -> client.putObject(request -> request.bucket(address.bucket()).key(key)
+                .serverSideEncryption(encryption.algorithm()).ssekmsKeyId(encryption.kmsKeyId())
+                .contentMD5(md5)
+                .overrideConfiguration(options.apiCallAttemptTimeout(timeLimit()).build()), body());
     }
 
     private void sendPart() throws IOException {

@@ -76,6 +76,17 @@ class BucketDestinationTest {
                 .hasSize(warningCount);
     }
 
+    @ParameterizedTest
+    @CsvSource({"enforces, true", "ignores, false", "rejects, false"})
+    void standbyTestsTheStoreWithoutANewFile(String support, boolean isRefused) throws IOException {
+        keys.add("a/1");
+        cloud.store = request -> serve(request, support);
+
+        assertThat(cloud.open().refusesToReplace("a/1")).isEqualTo(isRefused);
+
+        assertThat(keys).containsOnly("a/1");
+    }
+
     @Test
     void retryKeepsTheFileThatAnotherCommandWroteMeanwhile() {
         cloud.store = request -> {

@@ -20,7 +20,7 @@ final class BackupArguments {
     @Parameters(paramLabel = "DEST", description = DestinationOptions.DEST)
     private String dest = "";
 
-    @Option(names = "--chain", paramLabel = "N", description = "Use only chain N. A chain is one unbroken history in the backup; \"backup list\" shows the numbers.")
+    @Option(names = "--chain", paramLabel = "N", description = "Use only chain N. A chain is one unbroken history in the backup; \"backup list\" shows the numbers. The last three digits suffice if they are unique.")
     private long chain;
 
     @Mixin

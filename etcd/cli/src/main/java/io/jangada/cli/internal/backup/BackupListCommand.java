@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints the chains of a backup. It reads only a few files of each. */
-@Command(name = "list", description = "List a backup's restorable revisions and times, and its gaps.", mixinStandardHelpOptions = true)
+@Command(name = "list", description = "List a backup's restorable revisions and times, its gaps, and the size of each chain.", mixinStandardHelpOptions = true)
 final class BackupListCommand implements Callable<Integer> {
     @Mixin
     private BackupArguments backup = new BackupArguments();
@@ -27,7 +27,8 @@ final class BackupListCommand implements Callable<Integer> {
         Printer printer = new Printer(Format.named(format), false, System.out);
         try (Destination destination = backup.open()) {
             Catalog catalog = backup.catalog(destination);
-            printer.print(new ChainsAnswer(catalog, catalog.coverages(), backup.moments()));
+            printer.print(new ChainsAnswer(catalog, catalog.coverages(), catalog.kept(),
+                    backup.moments()));
             catalog.warnIfAmbiguous();
         }
         return 0;

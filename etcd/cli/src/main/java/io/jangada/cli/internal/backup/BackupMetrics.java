@@ -43,7 +43,7 @@ final class BackupMetrics {
                 status::failureCount);
         counter("gaps",
                 "Number of times that this process could not continue from the last backed-up revision, and had to"
-                        + " start over with a full snapshot.",
+                        + " start over with a full snapshot. A restart of all members counts too.",
                 status::gapCount);
     }
 

@@ -54,6 +54,19 @@ class ChainsAnswerTest {
         assertThat(listed("json")).contains("\"retention\":{}");
     }
 
+    @Test
+    void showsTheCostOfALastStateThatNeverExpires() throws IOException {
+        assertThat(listed("simple")).doesNotContain("forget");
+        header.setChain(2);
+        append();
+        long bytes = files.chain(1, 0).bytes();
+
+        assertThat(listed("simple")).containsOnlyOnce("backup forget").contains(
+                "its last state, " + bytes + " B, until \"backup forget --chain 1\"",
+                "take " + bytes + " B in all");
+        assertThat(listed("json")).contains("\"keptBytes\":" + bytes, "\"keptBytes\":0");
+    }
+
     private void append() throws IOException {
         assertThat(files.append(Segment.of(BackupSegment.newBuilder().setHeader(header).build())))
                 .isTrue();
@@ -64,7 +77,7 @@ class ChainsAnswerTest {
         Catalog catalog = Catalog.of(files, moments, 0);
         var out = new ByteArrayOutputStream();
         new Printer(Format.named(format), false, new PrintStream(out, true, StandardCharsets.UTF_8))
-                .print(new ChainsAnswer(catalog, catalog.coverages(), moments));
+                .print(new ChainsAnswer(catalog, catalog.coverages(), catalog.kept(), moments));
         return out.toString(StandardCharsets.UTF_8);
     }
 }
