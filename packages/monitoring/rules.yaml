@@ -179,4 +179,4 @@ groups:
           > max by (job) (max_over_time(jangada_backup_restorable_chain[1d] offset 30m) > 0)
         labels: {severity: warning}
         annotations:
-          summary: "The backup {{ $labels.job }} started over from a new snapshot, so its history may have a gap. Run jangada backup list to see the gap and its cause."
+          summary: "The backup {{ $labels.job }} started over from a new snapshot, so its history may have a gap. A restart of all members also does that. Run jangada backup list to see the cause."
