@@ -298,8 +298,7 @@ public final class Applier implements StateMachine<ApplyResult> {
             parseBuffer = bytes;
         }
         data.copyTo(bytes, 0);
-        EncodedMessage<InternalRaftRequest> request = EncodedMessage.scan(
-                InternalRaftRequest.getDefaultInstance(),
+        EncodedMessage<InternalRaftRequest> request = EncodedMessage.scanEntry(
                 UnsafeByteOperations.unsafeWrap(bytes, 0, data.size()), rules.depthMax());
         if (request.elementsBytes() > EncodedMessage.SMALL_BYTES_MAX) {
             observer.entryHolds(request.elementsBytes());

@@ -3,7 +3,6 @@ package io.jangada.server.internal.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.membership.Member;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
@@ -52,8 +51,9 @@ public final class EntryMemory {
         }
         long bytes;
         try {
-            bytes = EncodedMessage.scan(InternalRaftRequest.getDefaultInstance(),
-                    UnsafeByteOperations.unsafeWrap(entry), Applier.DEPTH_MAX).elementsBytes();
+            bytes = EncodedMessage
+                    .scanEntry(UnsafeByteOperations.unsafeWrap(entry), Applier.DEPTH_MAX)
+                    .elementsBytes();
         } catch (InvalidProtocolBufferException _) {
             return true; // It is nested too deeply. Each member refuses it before it creates any objects.
         }

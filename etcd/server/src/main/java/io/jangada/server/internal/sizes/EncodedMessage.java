@@ -10,6 +10,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
+import io.jangada.api.etcd.InternalRaftRequest;
 import java.io.IOException;
 
 /**
@@ -53,13 +54,15 @@ public final class EncodedMessage<T extends Message> {
      */
     public static <T extends Message> EncodedMessage<T> scan(T prototype, ByteString bytes,
             int depthMax) throws InvalidProtocolBufferException {
-        var message = new EncodedMessage<>(prototype, bytes, depthMax);
-        try {
-            message.count(message.input(), prototype.getDescriptorForType(), 0);
-        } catch (IOException malformed) {
-            throw new InvalidProtocolBufferException(malformed);
-        }
-        return message;
+        return new EncodedMessage<>(prototype, bytes, depthMax)
+                .counted(prototype.getDescriptorForType());
+    }
+
+    /** The same for a log entry. Asking its prototype for the descriptor would load the builders of all requests. */
+    public static EncodedMessage<InternalRaftRequest> scanEntry(ByteString bytes, int depthMax)
+            throws InvalidProtocolBufferException {
+        return new EncodedMessage<>(InternalRaftRequest.getDefaultInstance(), bytes, depthMax)
+                .counted(InternalRaftRequest.getDescriptor());
     }
 
     /** Parses a message whose elements need no check, because its type has none, or a member has admitted them. */
@@ -89,6 +92,15 @@ public final class EncodedMessage<T extends Message> {
         CodedInputStream in = bytes.newCodedInput();
         int _ = in.setRecursionLimit(depthMax);
         return in;
+    }
+
+    private EncodedMessage<T> counted(Descriptor type) throws InvalidProtocolBufferException {
+        try {
+            count(input(), type, 0);
+        } catch (IOException malformed) {
+            throw new InvalidProtocolBufferException(malformed);
+        }
+        return this;
     }
 
     private void count(CodedInputStream in, Descriptor type, int depth) throws IOException {
