@@ -221,7 +221,7 @@ class RollbacksIT extends BackupScenario {
 
     /* The source has the run of chain 1, and also the past of chain 2, which a rollback began. */
     @Test
-    void runningSourceKeepsItsChainBesideAnIdleDrill() throws IOException {
+    void runningSourceKeepsItsHistoryBesideAnIdleDrill() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(5);
@@ -242,7 +242,9 @@ class RollbacksIT extends BackupScenario {
                 assertThat(site.linesWith("continuing chain")).isLessThan(2);
                 return site.linesWith("saved a snapshot") >= 5;
             });
-            assertThat(site.settle(member).getChain()).isOne();
+            BackupHeader end = site.settle(member);
+            assertThat(end.getChain()).isEqualTo(3);
+            assertThat(end.getRetention().getAncestry().getSameRunList()).containsExactly(1L);
         }
     }
 
@@ -425,9 +427,11 @@ class RollbacksIT extends BackupScenario {
         ModelledSource.Disk shared = source.copyDisk();
         try (OneMember twin = member.twin(shared.directory())) {
             source.addOrDeleteUser("user");
-            source.ofTwin(twin, shared).addOrDeleteUser("user");
+            ModelledSource other = source.ofTwin(twin, shared);
+            other.addOrDeleteUser("user");
             backUp();
-            assertThat(site.job().proof(twin.side()).doubtAsPast(site.files.chain(1, 0),
+            source.startOn(other.copyDisk());
+            assertThat(site.job().proof(member.side()).doubtAsPast(site.files.chain(1, 0),
                     site.files.chains()))
                     .isEmpty();
         }
