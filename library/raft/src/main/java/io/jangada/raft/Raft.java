@@ -37,7 +37,7 @@ final class Raft {
     private final StorageEvents storageEvents;
     private final ForwardedReads forwardedReads;
     private final TransferRequests transferRequests;
-    private final List<ReadState> readStates = new ArrayList<>();
+    private final List<ReadState> readStates = new ArrayList<>(0);
     private final List<DroppedRead> droppedReads = new ArrayList<>();
     private long term;
     private long vote;

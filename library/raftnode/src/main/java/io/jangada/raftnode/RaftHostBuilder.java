@@ -11,6 +11,7 @@ import io.jangada.network.tls.TlsManagers;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
+import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -308,7 +309,8 @@ public final class RaftHostBuilder {
                 ? DamagedLog.REJOIN
                 : DamagedLog.REFUSE;
         return new HostSettings(new WalIdentity(clusterId, memberId), disk, walDirectory,
-                snapshotDirectory, stateDirectories, wal, logDiskBytesMax,
+                snapshotDirectory, AddressFile.directoryBeside(snapshotDirectory), stateDirectories,
+                wal, logDiskBytesMax,
                 Objects.requireNonNullElse(damagedLog, usual),
                 new HostSettings.Transport(network, listen, peerTls, peerCompression,
                         limits(snapshotBytesPerSecondMax)),

@@ -9,7 +9,6 @@ import io.jangada.network.tls.TlsContexts;
 import io.jangada.raftnode.DamagedLog;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftMetrics;
-import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.sessions.SessionUse;
 import io.jangada.wal.WalConfig;
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of {@code RaftHostBuilder}, which describes them. Immutable. */
 public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
-        Path snapshotDirectory, List<Path> stateDirectories, WalConfig wal, long logDiskBytesMax,
+        Path snapshotDirectory, Path peersDirectory, List<Path> stateDirectories, WalConfig wal,
+        long logDiskBytesMax,
         DamagedLog damagedLog, Transport transport, int version, int applyThreads,
         boolean balancesLeaders, boolean tracing, RaftMetrics metrics, EventLoops loops,
         RandomGenerator random) {
@@ -50,11 +50,7 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
         return new Volumes(disk, identity, walDirectory, snapshotDirectory, stateDirectories);
     }
 
-    Path peersDirectory() {
-        return AddressFile.directoryBeside(snapshotDirectory);
-    }
-
     SessionUse sessionUse(long group) {
-        return new SessionUse(disk, peersDirectory(), group);
+        return new SessionUse(disk, peersDirectory, group);
     }
 }

@@ -37,28 +37,29 @@ public final class AddressFile {
 
     private final Disk disk;
     private final Path directory;
-    private final Path path;
+    /** Each group has such a file, and a name takes a quarter of a path's heap. */
+    private final String name;
     private final AtomicBoolean isUnsaved = new AtomicBoolean();
 
     /** The file of {@code group} in {@code directory}; it need not exist. */
     public AddressFile(Disk disk, Path directory, long group) {
-        this(disk, directory, directory.resolve(Long.toHexString(group) + SUFFIX));
+        this(disk, directory, Long.toHexString(group) + SUFFIX);
     }
 
-    private AddressFile(Disk disk, Path directory, Path path) {
+    private AddressFile(Disk disk, Path directory, String name) {
         this.disk = disk;
         this.directory = directory;
-        this.path = path;
+        this.name = name;
     }
 
     /** The file of the {@link AddressBook}. */
     public static AddressFile ofHost(Disk disk, Path directory) {
-        return new AddressFile(disk, directory, directory.resolve("host" + SUFFIX));
+        return new AddressFile(disk, directory, "host" + SUFFIX);
     }
 
     /** The file of the {@link FormerGroups}. It has their content in place of addresses. */
     static AddressFile ofFormerGroups(Disk disk, Path directory) {
-        return new AddressFile(disk, directory, directory.resolve("former-groups"));
+        return new AddressFile(disk, directory, "former-groups");
     }
 
     /** The directory of these files, for a host that keeps its snapshots in {@code snapshotDirectory}. */
@@ -74,7 +75,7 @@ public final class AddressFile {
      */
     public static boolean anyOfOnlyVoter(Disk disk, Path directory) throws IOException {
         for (String name : disk.list(directory)) {
-            var file = new AddressFile(disk, directory, directory.resolve(name));
+            var file = new AddressFile(disk, directory, name);
             if (name.endsWith(SUFFIX)
                     && MemberAddresses.attachment(file.load()).equals(ONLY_VOTER)) {
                 return true;
@@ -98,16 +99,16 @@ public final class AddressFile {
             return load();
         } catch (IOException e) {
             LOGGER.log(Level.WARNING,
-                    "cannot read the peer cache file " + path + "; continuing without it", e);
+                    "cannot read the peer cache file " + path() + "; continuing without it", e);
             return Bytes.EMPTY;
         }
     }
 
     private Bytes load() throws IOException {
-        if (!disk.exists(path)) {
+        if (!disk.exists(path())) {
             return Bytes.EMPTY;
         }
-        try (DiskFile file = disk.open(path)) {
+        try (DiskFile file = disk.open(path())) {
             return read(file);
         }
     }
@@ -128,7 +129,7 @@ public final class AddressFile {
 
     private Bytes damaged() {
         LOGGER.log(Level.WARNING, "the peer cache file {0} is corrupt; continuing without it",
-                path);
+                path());
         return Bytes.EMPTY;
     }
 
@@ -157,12 +158,12 @@ public final class AddressFile {
                 file.write(all, 0);
                 file.force();
             }
-            disk.rename(temporary, path);
+            disk.rename(temporary, path());
             disk.syncDirectory(directory);
             return true;
         } catch (IOException e) {
             LOGGER.log(Level.WARNING,
-                    "cannot write the peer cache file " + path + "; it may be out of date after"
+                    "cannot write the peer cache file " + path() + "; it may be out of date after"
                             + " a restart. Check the disk",
                     e);
             return false;
@@ -173,11 +174,15 @@ public final class AddressFile {
     void delete() throws IOException {
         disk.createDirectories(directory);
         disk.delete(temporary());
-        disk.delete(path);
+        disk.delete(path());
         disk.syncDirectory(directory);
     }
 
+    private Path path() {
+        return directory.resolve(name);
+    }
+
     private Path temporary() {
-        return path.resolveSibling(path.getFileName() + ".tmp");
+        return directory.resolve(name + ".tmp");
     }
 }

@@ -99,7 +99,7 @@ final class ReadRounds {
     private final Queue<Read> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
-    private final List<Round> confirmed = new ArrayList<>();
+    private final List<Round> confirmed = new ArrayList<>(0);
     private @Nullable Round round;
     private long rounds;
     private long asks;

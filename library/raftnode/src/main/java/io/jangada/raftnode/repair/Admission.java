@@ -3,12 +3,12 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
+import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Run;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -46,9 +46,9 @@ public final class Admission {
     private final LongPredicate isAccepted;
     private final LongPredicate hasCommitted;
     /** The peers that have answered this start of the group. */
-    private final Set<Long> responders = new HashSet<>();
+    private IdSet responders = IdSet.EMPTY;
     /** The peers whose answers have overtaken their introductions, or whose releases are too old. */
-    private final Set<Long> unaccepted = new HashSet<>();
+    private IdSet unaccepted = IdSet.EMPTY;
     /** The newest electorate in any answer. Written by the node loop, read by any thread. */
     private volatile Electorate named = new Electorate(0, Set.of());
     /** Up to this index, the log may have changes of members that an answer has left out. */
@@ -75,7 +75,8 @@ public final class Admission {
 
     /** Takes an answer that reveals no lost run. If the peer runs the group, it names the voters, unless this member's log has them. */
     void receiveAnswer(long peer, ReportAnswer answer) {
-        boolean isFirst = responders.add(peer);
+        boolean isFirst = !responders.contains(peer);
+        responders = responders.with(peer);
         Electorate voters = answer.electorates().get(group);
         HardState log = hardState.get();
         if (voters == null) {
@@ -89,15 +90,15 @@ public final class Admission {
         hasBegun |= (agrees && hasCommitted.test(peer))
                 || Generations.isPastStart(new EntryId(log.term(), log.commit()));
         if (hasRecordedThisRun && (agrees || hasBegun || !directory.waits(group))) {
-            unaccepted.add(peer);
+            unaccepted = unaccepted.with(peer);
             storeAnswers();
         }
     }
 
     private void storeAnswers() {
-        for (long peer : List.copyOf(unaccepted)) {
+        for (long peer : unaccepted.toList()) {
             if (isAccepted.test(peer)) {
-                unaccepted.remove(peer);
+                unaccepted = unaccepted.without(peer);
                 directory.answeredBy(peer);
             }
         }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,7 +61,7 @@ public final class OtherHistories {
     private final Peers peers;
     private final Supplier<BasicStatus> core;
     /** The leaders whose committed entries contradict this member's. Only a repair ends that, and changes one of the logs' IDs. */
-    private final Set<Logs> diverged = ConcurrentHashMap.newKeySet();
+    private final Set<Logs> diverged = new CopyOnWriteArraySet<>();
     private boolean hasLogged;
     /** The last leader whose message this member has dropped. Written by the node loop, read by any thread. */
     private volatile long ignoredLeader;

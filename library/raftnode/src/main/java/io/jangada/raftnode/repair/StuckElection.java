@@ -2,14 +2,13 @@
 package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.ConfState;
+import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Logs an error if no election is possible: members that lost data need a leader before they vote, and a leader needs a majority's votes.
@@ -22,7 +21,7 @@ final class StuckElection {
 
     private final Group group;
     /** The members that have reported a loss while this member knew no leader. */
-    private final Set<Long> withLoss = new TreeSet<>();
+    private IdSet withLoss = IdSet.EMPTY;
     /** Since when too few voters seem intact for an election; empty if enough are. */
     private OptionalLong stuckSinceNanos = OptionalLong.empty();
     private boolean hasWarned;
@@ -32,14 +31,14 @@ final class StuckElection {
     }
 
     void leaderChanged() {
-        withLoss.clear();
+        withLoss = IdSet.EMPTY;
         stuckSinceNanos = OptionalLong.empty();
         group.unelectable(false);
     }
 
     /** Handles a loss that {@code peer} reports while this member knows no leader. */
     void receiveLoss(long peer, boolean isSelfIntact) {
-        withLoss.add(peer);
+        withLoss = withLoss.with(peer);
         ConfState conf = group.status().confState();
         long intactVoters = conf.voters().stream()
                 .filter(id -> !withLoss.contains(id)).count();

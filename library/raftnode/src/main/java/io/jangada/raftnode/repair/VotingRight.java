@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Snapshot;
+import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogLevels;
@@ -18,11 +19,9 @@ import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -89,11 +88,12 @@ public final class VotingRight {
     private final LongPredicate isAccepted;
     private final LongPredicate mustAnswer;
     private final LongPredicate isCoveredByLoss;
-    private final Set<Long> answered = ConcurrentHashMap.newKeySet();
+    /** Written by the node loop, read by any thread. */
+    private volatile IdSet answered = IdSet.EMPTY;
     /** The peers that have confirmed a page in which this start of the group does not vote, and got no other report of it since. */
-    private final Set<Long> warned = new HashSet<>();
+    private IdSet warned = IdSet.EMPTY;
     /** The peers that have reported a commit beyond the log of this start, and no later term. */
-    private final Set<Long> ahead = new HashSet<>();
+    private IdSet ahead = IdSet.EMPTY;
     /** The newest electorate in a peer's answer that includes this member. */
     private Electorate peersElectorate = new Electorate(0, Set.of());
     /** Ticks since a majority has answered. */
@@ -161,9 +161,9 @@ public final class VotingRight {
 
     void warned(long peer, boolean isWarned) {
         if (isWarned) {
-            warned.add(peer);
+            warned = warned.with(peer);
         } else {
-            warned.remove(peer);
+            warned = warned.without(peer);
         }
     }
 
@@ -460,7 +460,7 @@ public final class VotingRight {
                     .formatted(peer, promise.term(), promise.index(), start.log().term(),
                             start.log().index()));
         }
-        answered.add(peer);
+        answered = answered.with(peer);
         admission.receiveAnswer(peer, answer);
         advance();
         return isProven && !mayHaveGivenUp(promise);
@@ -469,7 +469,7 @@ public final class VotingRight {
     /** Takes the term and the commit index that {@code peer} reports for this generation. */
     void receiveCommit(long peer, EntryId durable) {
         if (durable.term() <= start.log().term() && durable.index() > start.log().index()) {
-            ahead.add(peer);
+            ahead = ahead.with(peer);
         }
     }
 
@@ -542,7 +542,7 @@ public final class VotingRight {
             step = RepairStep.NONE;
             isShortfallKnown = false;
             wasUnderRepair = false;
-            answered.clear();
+            answered = IdSet.EMPTY;
             majorityTicks = 0;
             admission.end();
             log(Level.WARNING,

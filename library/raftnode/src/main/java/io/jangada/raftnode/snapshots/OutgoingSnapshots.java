@@ -5,6 +5,7 @@ import io.jangada.network.Network;
 import io.jangada.network.SnapshotSource;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.Message;
+import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
@@ -19,7 +20,6 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -49,7 +49,7 @@ final class OutgoingSnapshots {
     private final SplittableRandom pauses;
     private final Map<Long, Offer> offers = new HashMap<>();
     /** The members that were offered the newest snapshot, and do not have it yet. */
-    private final Set<Long> waiting = new HashSet<>();
+    private IdSet waiting = IdSet.EMPTY;
     private long offerCount;
     private @Nullable SendableSnapshot newest;
     /** Runs when no member waits for the newest snapshot any more; null if that snapshot stays. */
@@ -84,7 +84,7 @@ final class OutgoingSnapshots {
         }
         newest = next;
         whenDelivered = next instanceof OutgoingFiles ? () -> {} : null;
-        waiting.clear();
+        waiting = IdSet.EMPTY;
         if (next instanceof OutgoingFiles files) {
             forgetWhenUnused(files);
         } else if (next != null) {
@@ -146,7 +146,7 @@ final class OutgoingSnapshots {
             return;
         }
         if (whenDelivered != null) {
-            waiting.add(peer);
+            waiting = waiting.with(peer);
         }
         Level level = isAgain
                 ? Level.DEBUG
@@ -184,7 +184,11 @@ final class OutgoingSnapshots {
     }
 
     private void delivered(long peer, SendableSnapshot snapshot) {
-        if (snapshot.equals(newest) && waiting.remove(peer) && waiting.isEmpty()) {
+        if (!snapshot.equals(newest) || !waiting.contains(peer)) {
+            return;
+        }
+        waiting = waiting.without(peer);
+        if (waiting.isEmpty()) {
             Objects.requireNonNull(whenDelivered).run();
             replace(null);
         }

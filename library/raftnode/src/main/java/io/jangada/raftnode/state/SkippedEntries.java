@@ -3,7 +3,8 @@ package io.jangada.raftnode.state;
 
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
-import java.util.HashSet;
+import io.jangada.raft.quorum.IdSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,9 +24,9 @@ public final class SkippedEntries {
     private final Set<EntryId> toSkip;
     private final UnaryOperator<Entry> standIn;
     /** The peers that have applied an entry that this member has skipped. */
-    private final Set<Long> appliers = new HashSet<>();
+    private IdSet appliers = IdSet.EMPTY;
     /** The peers that have skipped an entry that this member has applied. */
-    private final Set<Long> skippers = new HashSet<>();
+    private IdSet skippers = IdSet.EMPTY;
     /** Written by the apply loop, read by any thread. */
     private volatile Applied applied;
 
@@ -95,10 +96,10 @@ public final class SkippedEntries {
     public Optional<String> compare(long peer, boolean isDisputed, Set<EntryId> others,
             int members) {
         if (isDisputed && !skipped().isEmpty()) {
-            appliers.add(peer);
+            appliers = appliers.with(peer);
         }
         if (hasAppliedAny(others)) {
-            skippers.add(peer);
+            skippers = skippers.with(peer);
         }
         if (appliers.size() * 2 >= members) {
             return Optional
@@ -116,9 +117,7 @@ public final class SkippedEntries {
         return appliers.contains(peer) || skippers.contains(peer);
     }
 
-    private static Set<String> hex(Set<Long> members) {
-        Set<String> ids = new TreeSet<>();
-        members.forEach(id -> ids.add(Long.toHexString(id)));
-        return ids;
+    private static List<String> hex(IdSet members) {
+        return members.toList().stream().map(Long::toHexString).toList();
     }
 }
