@@ -45,16 +45,16 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
     static ChainEnd find(List<Chain> chains, Side source, Job job, BackupHeader left)
             throws IOException {
         List<Chain> candidates = candidates(chains, source);
-        boolean hasRun = false;
+        long runChain = 0;
         for (Chain chain : candidates) {
-            hasRun |= source.hasRunSince(header(chain).getRunsList());
+            runChain = source.hasRunSince(header(chain).getRunsList()) ? chain.number() : runChain;
         }
         Optional<ChainEnd> newest = Optional.empty();
         for (Chain chain : candidates.reversed()) {
             if (source.hasRunSince(header(chain).getRunsList()) && !isReplaced(chain, candidates)) {
                 return duringRun(chain, chains.getLast().isOrphan(), source, job);
             }
-            Optional<String> doubt = doubtOfRestart(chain, source, left, hasRun);
+            Optional<String> doubt = doubtOfRestart(chain, source, left, runChain);
             ChainEnd end = new ChainEnd(ChainState.RESTARTED, chain.last().orElseThrow(),
                     doubt.orElse(""), doubt.isEmpty() ? Link.RESTART : Link.NONE);
             if (doubt.isEmpty()) {
@@ -106,12 +106,16 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
     }
 
     /*
-     * Why the source may not be that of the chain after a restart. If it has run since an older chain, this one is either a copy's, or was
-     * recorded at another member behind a load balancer. Only equal events show the latter.
+     * Why the source may not be that of the chain after a restart. If it has run since an older chain, this chain is either a
+     * copy's, or was recorded at another member behind a load balancer. In the second case it follows that chain, and has equal events.
      */
     private static Optional<String> doubtOfRestart(Chain chain, Side source, BackupHeader left,
-            boolean needsEqualEvents) throws IOException {
+            long runChain) throws IOException {
         BackupHeader end = header(chain);
+        if (runChain != 0 && runChain < chain.number()
+                && !end.getRetention().getAncestry().getSameSourceList().contains(runChain)) {
+            return Optional.of("the chain does not follow the one with the cluster's run");
+        }
         Optional<Doubt> doubt = Identities.doubt(end, source);
         if (doubt.isPresent()) {
             return doubt.map(Doubt::text);
@@ -123,7 +127,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
         return switch (Tail.of(end).compareWith(source)) {
             case EQUAL -> Optional.empty();
             case DIFFERENT -> Optional.of(Doubt.OTHER_KEYS.text());
-            case UNKNOWN -> Optional.of(Doubt.COMPACTED.text()).filter(_ -> needsEqualEvents);
+            case UNKNOWN -> Optional.of(Doubt.COMPACTED.text()).filter(_ -> runChain != 0);
         };
     }
 

@@ -221,7 +221,7 @@ class RollbacksIT extends BackupScenario {
 
     /* The source has the run of chain 1, and also the past of chain 2, which a rollback began. */
     @Test
-    void runningSourceKeepsItsHistoryBesideAnIdleDrill() throws IOException {
+    void runningSourceKeepsItsChainBesideAnIdleDrill() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk older = source.copyDisk();
             putMany(5);
@@ -242,9 +242,7 @@ class RollbacksIT extends BackupScenario {
                 assertThat(site.linesWith("continuing chain")).isLessThan(2);
                 return site.linesWith("saved a snapshot") >= 5;
             });
-            BackupHeader end = site.settle(member);
-            assertThat(end.getChain()).isEqualTo(3);
-            assertThat(end.getRetention().getAncestry().getSameRunList()).containsExactly(1L);
+            assertThat(site.settle(member).getChain()).isOne();
         }
     }
 
@@ -300,9 +298,9 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
-    /* The balancer picks the member of chain 1 again. */
+    /* Chain 3 follows the idle drill. Then the balancer picks the member of chain 1 again. */
     @Test
-    void balancerLeadsToTheChainThatFollowsADrill() throws IOException {
+    void balancerDoesNotMergeADrillIntoProductionsHistory() throws IOException {
         try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
             ModelledSource.Disk drill = source.copyDisk();
             putMany(2);
@@ -319,7 +317,9 @@ class RollbacksIT extends BackupScenario {
             source.restart();
             route.showRun(1);
 
-            assertThat(backUp(route).getRetention().getAncestry().getSameSourceList()).contains(3L);
+            assertThat(backUp(route).getRetention().getAncestry().getSameSourceList())
+                    .containsExactly(1L);
+            assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
         }
     }
 
