@@ -86,7 +86,8 @@ public final class Admission {
         }
         boolean hasRecordedThisRun = !answer.known().equals(Run.NONE);
         Electorate own = membership.get().electorate();
-        boolean agrees = voters != null && (voters.equals(own) || voters.index() > own.index());
+        boolean agrees = voters != null
+                && (voters.voters().equals(own.voters()) || voters.index() > own.index());
         hasBegun |= (agrees && hasCommitted.test(peer))
                 || Generations.isPastStart(new EntryId(log.term(), log.commit()));
         if (hasRecordedThisRun && (agrees || hasBegun || !directory.waits(group))) {
