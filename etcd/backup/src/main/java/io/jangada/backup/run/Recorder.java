@@ -119,9 +119,14 @@ final class Recorder implements AutoCloseable {
         appender.unfollow();
     }
 
-    /** Adds the round that {@code observer} makes after the given segment; false if there is no memory for it. */
+    /** Checks all endpoints, and then {@linkplain #addRound adds a round}. */
     boolean observe(Function<BackupHeader, Round> observer) {
         Objects.requireNonNull(connection).checkEndpoints();
+        return addRound(observer);
+    }
+
+    /** Adds the round that {@code observer} makes after the given segment; false if there is no memory for it. */
+    boolean addRound(Function<BackupHeader, Round> observer) {
         if (appender.isFull()) {
             appender.awaitRevision(source.revision(), source);
             return false;

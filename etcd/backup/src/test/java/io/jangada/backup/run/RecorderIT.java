@@ -55,7 +55,7 @@ class RecorderIT extends BackupScenario {
         for (long round = 0; round < Duration.ofDays(1).dividedBy(SteppedRecorder.ROUND); round++) {
             site.clock.step(SteppedRecorder.ROUND);
             long now = site.clock.millis();
-            writer.recorder.observe(_ -> new Round(idle.revision(), now, now, idle.seen(),
+            writer.recorder.addRound(_ -> new Round(idle.revision(), now, now, idle.seen(),
                     idle.observedHash(), idle.identity()));
             assertThat(writer.recorder.store()).isEqualTo(State.STORED);
             writer.recorder.keepUp();
