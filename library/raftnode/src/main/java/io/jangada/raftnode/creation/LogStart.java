@@ -159,7 +159,8 @@ public record LogStart(GroupData data, MemberFile memberFile, LogBursts bursts, 
     private IOException cannotBeRepaired(long group, String ending) {
         return new IOException("member " + Long.toHexString(data.memberId())
                 + " has run before, but its log is gone, and group " + group
-                + " has no other member that could repair this one. If the group runs on other hosts, start"
+                + " has no other member that could repair this one. " + LossScope.ADVICE_IF_LATE
+                + "If the group runs on other hosts, start"
                 + " the group here with GroupStart.JOIN. Otherwise keep the directories, and restore"
                 + " the group from a backup into new directories. Without a backup, start it with GroupStart.JOIN,"
                 + " and export what its state and its newest snapshot still have" + ending);

@@ -24,6 +24,9 @@ import java.util.function.Supplier;
  * <p>Thread-safe: a concurrent set, and a value that only rises.
  */
 public final class LossScope {
+    /** The first advice for a member without a log, because any other may give that log up. */
+    public static final String ADVICE_IF_LATE = "If a volume is not mounted, mount it, and restart the host. ";
+
     private static final Logger LOGGER = System.getLogger(LossScope.class.getName());
 
     private final MemberFile file;
@@ -202,7 +205,7 @@ public final class LossScope {
         }
     }
 
-    /** What the user can do for a member that has a loss and no entries. */
+    /** What the user can do for a member that has a loss and no entries, after {@link #ADVICE_IF_LATE}. */
     public static String adviceIfNew(long group) {
         return ("If you are sure that group %s has never run, stop it on each host, call RaftHost.declareNew(%<s),"
                 + " and start it again. Alternatively, use the command jangada groups"
