@@ -8,7 +8,7 @@ point of a late volume, or comes from a trial run. The host may crash after any 
 The guards. Without any one of them TLC finds a mixed group, a forgotten promise, or a false alarm that the right volumes do not end:
   compare   A log is not loaded while the markers differ.
   phases    A marker is prepared in both directories before it is committed in one.
-  zero      A directory with files of an earlier release has the marker 0, and an upgrade gives that marker to both directories.
+  zero      A directory that itself has files of an earlier release has the marker 0, and an upgrade gives that marker to both.
   stamp     The host stamps an empty directory before it writes there, so its own files never pass for those of an earlier release.
   fresh     The first repair ties the directories with a marker that no hidden volume has.
   await     Before that, each log with entries records the marker of its state, and stays apart from any other state.
@@ -24,6 +24,7 @@ What the model leaves out:
   - The peers are one fact: the log with which the host has voted last. Witness.tla and Directories.tla have the rest.
   - Terms and indexes, which reveal some mixtures. A server's database is a second state directory. An only voter refuses to open.
   - Two histories of an earlier release. Both have the marker 0.
+  - The address files beside the state. If they show that the host has run, its first marker is 0 even if both directories are empty.
   - A volume that an earlier release has left empty. If it is late at the upgrade, it looks like a mount point when it returns.
 *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose volumes are missing, late, or from another start. */
 @Tag("slow")
@@ -40,7 +41,7 @@ class VolumesTest {
     private final Hosts hosts = new Hosts(3);
 
     enum Volume {
-        LOG("wal"), HOST("snap", "peers");
+        LOG("wal"), HOST("snap", "peers"), SNAPSHOTS("snap");
 
         @SuppressWarnings("ImmutableEnumChecker") // An immutable list.
         private final List<Path> directories;
@@ -120,7 +121,7 @@ class VolumesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOG, false", "HOST, false", "LOG, true", "HOST, true"})
+    @CsvSource({"LOG, false", "HOST, false", "LOG, true", "HOST, true", "SNAPSHOTS, true"})
     void allMembersAreWholeOnceTheirVolumesAreBack(Volume volume, boolean isUpgraded)
             throws IOException {
         hosts.begin(1, ALL);
@@ -363,10 +364,7 @@ class VolumesTest {
 
     @Test
     void crashDuringTheFirstStartAfterAnUpgradeIsNoLoss() throws IOException {
-        hosts.begin(1, 1);
-        hosts.write(1, 1, "kept");
-        stop(1);
-        deleteMarkers(1);
+        runOnlyVoterOfAnEarlierRelease();
 
         crashAtEachWriteOfAnOpen(() -> assertThat(markerAfterServing("kept")).isEqualTo(ZERO));
     }
@@ -394,11 +392,17 @@ class VolumesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"HOST, HOST", "LOG, LOG", "HOST, LOG", "LOG, HOST"})
-    void volumesThatAreLateAtTheFirstStartsAfterAnUpgradeAreNotForeign(Volume first, Volume second)
-            throws IOException {
+    @CsvSource({"HOST, HOST, true", "HOST, LOG, true", "LOG, LOG, false", "LOG, HOST, false"})
+    void volumesThatAreLateAtTheFirstStartsAfterAnUpgradeAreNotForeign(Volume first, Volume second,
+            boolean hasSnapshots) throws IOException {
         hosts.begin(1, ALL);
         hosts.write(1, 1, "early");
+        if (hasSnapshots) {
+            for (long id : ALL) {
+                hosts.awaitLines(id, 1, "early");
+                hosts.cluster.result(hosts.node(id, 1).takeSnapshot());
+            }
+        }
         LongStream.of(ALL).forEach(this::stop);
         for (long id : ALL) {
             deleteMarkers(id);
@@ -423,6 +427,68 @@ class VolumesTest {
         hosts.write(1, 1, "late");
         hosts.awaitLines(1, 1, "early", "late");
         assertMarked(stop(1));
+    }
+
+    @Test
+    void onlyVoterNoticesALateSnapshotDirectoryAfterAnUpgrade() throws IOException {
+        runOnlyVoterOfAnEarlierRelease();
+        start(1, 1);
+        MemoryDisk whole = stop(1);
+        mount(1, Volume.SNAPSHOTS, new MemoryDisk());
+        addStrayFiles(Path.of("/member/snap"));
+
+        assertThatIOException().isThrownBy(() -> hosts.open(1))
+                .withMessageContaining("snap has no marker");
+
+        mount(1, Volume.SNAPSHOTS, whole);
+        assertThat(markerAfterServing("kept")).isEqualTo(ZERO);
+    }
+
+    /* The mount point has got the marker, and may have snapshots. Nothing tells the empty volume from a mount point. */
+    @Test
+    void emptyVolumeThatIsLateAtAnUpgradeNeedsTheOverride() throws IOException {
+        MemoryDisk whole = runOnlyVoterOfAnEarlierRelease();
+        mount(1, Volume.HOST, new MemoryDisk());
+        start(1, 1);
+        stop(1);
+        mount(1, Volume.HOST, whole);
+
+        assertThatIOException().isThrownBy(() -> hosts.open(1))
+                .withMessageContaining("delete the files *.marker");
+
+        deleteMarkers(1);
+        assertThat(markerAfterServing("kept")).isEqualTo(ZERO);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wal", "snap", "peers"})
+    void strayFilesDoNotMakeANewHostAnUpgradedOne(String directory) throws IOException {
+        stop(1);
+        hosts.cluster.disks.put(1L, new MemoryDisk());
+        addStrayFiles(Path.of("/member", directory));
+
+        assertThat(markerAfterServing()).isNotEqualTo(ZERO);
+    }
+
+    @Test
+    void onlyVoterWithALateLogAtAnUpgradeIsFirstToldToMountIt() throws IOException {
+        MemoryDisk whole = runOnlyVoterOfAnEarlierRelease();
+        String advice = ".*?\\. If a volume is not mounted, mount it.*declareNew.*";
+        mount(1, Volume.LOG, new MemoryDisk());
+        assertThatIOException().isThrownBy(() -> start(1, 1)).withMessageMatching(advice);
+        stop(1);
+
+        hosts.cluster.disks.put(1L, whole.copy());
+        mount(1, Volume.LOG, new MemoryDisk());
+        hosts.open(1);
+        stop(1);
+        start(1, 1);
+        hosts.pause();
+        assertThat(explanations(1)).anyMatch(text -> text.matches(advice));
+
+        stop(1);
+        mount(1, Volume.LOG, whole);
+        assertThat(markerAfterServing("kept")).isEqualTo(ZERO);
     }
 
     @Test
@@ -502,6 +568,23 @@ class VolumesTest {
         disk(1).faults(DiskFaults.NONE);
         start(1, 1);
         assertMarked(disk(1));
+    }
+
+    /** Leaves host 1 with the line "kept", no snapshot and no markers. Returns a copy of its disk. */
+    private MemoryDisk runOnlyVoterOfAnEarlierRelease() throws IOException {
+        hosts.begin(1, 1);
+        hosts.write(1, 1, "kept");
+        hosts.pause();
+        stop(1);
+        deleteMarkers(1);
+        assertThat(disk(1).list(Path.of("/member/snap"))).isEmpty();
+        return disk(1).copy();
+    }
+
+    private void addStrayFiles(Path directory) throws IOException {
+        disk(1).createDirectories(directory.resolve("lost+found"));
+        disk(1).create(directory.resolve("lost+found/#12")).close();
+        disk(1).create(directory.resolve(".keep")).close();
     }
 
     /** Hosts 1 to 3 have group 1, and each has one more group with hosts 4 and 5. A power cut then stops hosts 1 to 3. */
@@ -670,9 +753,8 @@ class VolumesTest {
 
     /** Afterwards the directories are as an earlier release leaves them. */
     private void deleteMarkers(long id) throws IOException {
-        for (Volume volume : Volume.values()) {
-            deleteMarkers(id, volume);
-        }
+        deleteMarkers(id, Volume.LOG);
+        deleteMarkers(id, Volume.SNAPSHOTS);
     }
 
     private void deleteMarkers(long id, Volume volume) throws IOException {

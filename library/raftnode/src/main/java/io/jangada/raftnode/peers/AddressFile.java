@@ -67,6 +67,11 @@ public final class AddressFile {
         return snapshotDirectory.resolveSibling("peers");
     }
 
+    /** Whether {@code directory} has the file of a group, or of the {@link AddressBook}. */
+    public static boolean anyIn(Disk disk, Path directory) throws IOException {
+        return disk.list(directory).stream().anyMatch(name -> name.endsWith(SUFFIX));
+    }
+
     /**
      * Whether this member was the only voter of a group whose file is in {@code directory}, when
      * that file was written last.

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +35,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * the directories have             the host
- * no marker, and no data           gives them a random marker
- * no marker, and some data         gives them the marker 0
+ * no marker, on a new host         gives them a random marker
+ * no marker, on one that has run   gives them the marker 0
  * the same marker                  opens
  * anything else, an only voter     refuses to open, and changes nothing
  * anything else, with peers        opens, and waits for a repair or for the right volume: see {@link MixedVolumes}
@@ -45,12 +46,13 @@ import java.util.stream.Stream;
  * a committed one. So a crash leaves no marker or the same marker, and never looks like a loss.
  *
  * <p>An earlier release has left no proof that its directories belong together, and any of them may be missing at the upgrade. So a
- * directory with its files has the marker 0, whenever it appears. That marker still reveals a missing volume, and one with a random marker.
+ * directory with its files has the marker 0, whenever it appears. Only names that a release writes into that very directory count. Beside
+ * a committed marker, a directory with neither is missing. So the marker 0 still reveals a missing volume, and one with a random marker.
  * The host {@linkplain #stampEmpty stamps} an empty directory before it writes there, so a mount point never passes for such a directory.
  *
  * <p>Immutable. The methods block.
  *
- * @param stateDirectories hold a persistent state, such as the server's database
+ * @param stateDirectories each hold a RocksDB database, such as the server's
  */
 public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path snapshotDirectory,
         List<Path> stateDirectories) {
@@ -60,6 +62,11 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
             + " sure that these directories belong together, or that the missing one is lost for good, delete the"
             + " files *.marker in all of them";
     private static final String ZERO = "0000000000000000";
+    /** A group's snapshot, or its directory of saves or of transfers. */
+    private static final Pattern OF_SNAPSHOTS = Pattern
+            .compile("[0-9a-f]{16}((-[0-9a-f]{16}){2}\\.snap|\\.saves|\\.files)");
+    /** Each RocksDB database has this file. */
+    private static final String OF_DATABASE = "CURRENT";
     private static final Logger LOGGER = System.getLogger(Volumes.class.getName());
 
     /** Copies the list. */
@@ -94,12 +101,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     /** Whether the member has had a log. The marker follows the log, and so do the files that a release without markers leaves. */
     public boolean haveHadLog() throws IOException {
         return !areUnmarked() || disk.exists(walDirectory.resolve(MemberRecord.FILE))
-                || haveHostFiles();
-    }
-
-    /** Whether the volume of the snapshots shows that a group has run. */
-    private boolean haveHostFiles() throws IOException {
-        return !disk.list(peersDirectory()).isEmpty()
+                || AddressFile.anyIn(disk, peersDirectory())
                 || disk.list(snapshotDirectory).stream().anyMatch(name -> name.endsWith(".snap"));
     }
 
@@ -155,8 +157,11 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
         if (directory.equals(walDirectory)) {
             return SegmentNames.hasSegment(disk, walDirectory);
         }
-        return !disk.list(directory).isEmpty()
-                || (directory.equals(snapshotDirectory) && haveHostFiles());
+        if (directory.equals(snapshotDirectory)) {
+            return Stream.of(disk.list(directory), disk.listDirectories(directory))
+                    .flatMap(List::stream).anyMatch(OF_SNAPSHOTS.asMatchPredicate());
+        }
+        return disk.list(directory).contains(OF_DATABASE);
     }
 
     /** Whether an earlier release has filled the directory, or an operator has deleted its marker. */
@@ -193,7 +198,10 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
                 return ZERO;
             }
         }
-        return HexFormat.of().toHexDigits(random);
+        // The log may be late, beside a snapshot directory that is rightly empty.
+        return AddressFile.anyIn(disk, peersDirectory())
+                ? ZERO
+                : HexFormat.of().toHexDigits(random);
     }
 
     /** Gives all directories the marker {@code random}, in place of any other. */
