@@ -258,10 +258,13 @@ class RepairTest {
     void anotherInitialStateIsSetAside(Kind kind) throws IOException {
         Group group = new Group(kind).createAfterALoss("other");
         Peer three = group.peer(3);
-        group.cluster.await(() -> three.node().status().votes(), "the repair");
-
-        assertThat(three.lines.get()).isEqualTo(concat(List.of("first"), LIVE));
+        group.awaitRepair(three, concat(List.of("first"), LIVE));
         assertThat(three.linesIn(three.folders().getFirst())).containsExactly("other");
+
+        group.pass(5);
+        assertThat(group.peers).flatMap(peer -> peer.node().details().problems()).isEmpty();
+        three.restart();
+        group.awaitRepair(three, concat(List.of("first"), LIVE));
     }
 
     enum ClosedSave {

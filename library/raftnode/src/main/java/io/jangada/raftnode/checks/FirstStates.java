@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /**
  * Reports founders that have got different first states from their applications. Different bytes may stand for equal states, so this stops
  * nobody. A founder asks the others after each start, once it knows a leader. A snapshot does not end the report, because it
- * may have spread the wrong state. Belongs to the node loop, unless a method says otherwise.
+ * may have spread the wrong state. A repair does: see {@link #forget}. Belongs to the node loop, unless a method says otherwise.
  */
 public final class FirstStates implements GroupPart {
     /** Stands for the first state in a {@link PeerMessage.ChecksumWanted}. */
@@ -43,8 +43,8 @@ public final class FirstStates implements GroupPart {
     private final Set<Long> cleared = new HashSet<>();
     /** Written by the node loop, read by any thread. */
     private final Set<Long> differing = new ConcurrentSkipListSet<>();
-    /** The range of terms and the checksum. */
-    private final Bytes own;
+    /** The range of terms and the checksum; empty after {@link #forget}. Written by the node loop, read by any thread. */
+    private volatile Bytes own;
     private long dueNanos;
 
     public FirstStates(Group group, Questions questions, long checksum) {
@@ -64,7 +64,7 @@ public final class FirstStates implements GroupPart {
                 compare(peer, answer);
             }
         }
-        if (group.status().leader() != 0 && open.isEmpty() && group.nanos() - dueNanos >= 0) {
+        if (!own.isEmpty() && group.status().leader() != 0 && open.isEmpty() && group.nanos() - dueNanos >= 0) {
             dueNanos = group.nanos() + INTERVAL.toNanos();
             ask();
         }
@@ -86,8 +86,15 @@ public final class FirstStates implements GroupPart {
 
     /** Asks whether {@code peer} has got the same bytes as this member. Without a response within 5 s, the result is false. */
     public CompletableFuture<Boolean> isSharedBy(long peer) {
-        return ask(peer).thenApply(
-                result -> result instanceof AskResult.Answered(Bytes answer) && answer.equals(own));
+        return ask(peer).thenApply(result -> result instanceof AskResult.Answered(Bytes answer)
+                && !answer.isEmpty() && answer.equals(own));
+    }
+
+    /** Call this once a repair has set the first state aside. The member then names none, so its peers end their reports too. */
+    public void forget() {
+        own = Bytes.EMPTY;
+        open.clear();
+        differing.clear();
     }
 
     private void compare(long peer, Bytes answer) {

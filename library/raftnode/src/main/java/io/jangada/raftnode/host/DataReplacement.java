@@ -211,6 +211,8 @@ final class DataReplacement implements GroupPart {
         work = Work.DONE;
         dueNanos = group.nanos() + SNAPSHOT_WAIT_MAX.toNanos();
         group.history().clear();
+        files.firstStates().filter(_ -> !isFirstStateShared.getNow(false))
+                .ifPresent(FirstStates::forget);
         repair.votingRight().logCleared();
     }
 
