@@ -101,13 +101,14 @@ public interface DirectoryState<R> {
     void load(Path directory) throws Exception;
 
     /**
-     * Whether the state has data that outlasts the process, and that {@link #load} would destroy. Return false if the state is only in
-     * memory. <b>A new group and a repair need this method:</b> a host without a log cannot tell a first start from the loss of its
-     * directory.
+     * Whether the state holds anything that {@link #load} would destroy. Return false if the state is empty, or only in memory.
+     * <b>A new group and a repair need this method:</b> a host without a log cannot tell a first start from the loss of its directory.
      *
      * <p>The host asks at the start of a group that has no log or no entries yet, before any {@code load}. If the result is true, it leaves
      * your data alone: the member waits for a leader, and an only voter refuses to start. It does the same by default, unless you have just
-     * {@linkplain RaftHost#declareNew declared the group new}. An empty database may count as data, if only {@code load} creates it.
+     * {@linkplain RaftHost#declareNew declared the group new}.
+     *
+     * <p>An empty database may count as data only if nothing but {@code load} creates it, and {@link #save} writes some bytes for it.
      *
      * @throws UnsupportedOperationException if the state cannot tell, and by default
      */

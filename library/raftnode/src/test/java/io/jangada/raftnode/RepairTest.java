@@ -321,6 +321,29 @@ class RepairTest {
         group.awaitRepair(three, LIVE);
     }
 
+    @Test
+    void emptyStateWithoutItsLogIsRepairedOnceItReportsNoData() throws IOException {
+        Group group = new Group(Kind.DIRECTORY);
+        for (Peer peer : group.peers) {
+            peer.file.skipsEmptyFile = true;
+            peer.file.maySaveNothing = true;
+        }
+        group.install(List.of("a", "clear"));
+        Peer three = group.peer(3);
+        three.stop();
+        for (String name : three.disk().list(WAL)) {
+            three.disk().delete(WAL.resolve(name));
+        }
+        three.file.countsEmptyFile = true;
+        three.start();
+        group.pass(30);
+
+        assertThat(three.problems(GroupProblem.SAVE_FAILED))
+                .contains("If the state is empty, make hasData return false");
+        three.file.countsEmptyFile = false;
+        group.awaitRepair(three, List.of());
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"STORAGE", "DIRECTORY"})
     void memberWithoutRoomWaitsAndSaysWhatToDo(Kind kind) throws IOException {

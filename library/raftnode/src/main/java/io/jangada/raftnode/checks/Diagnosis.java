@@ -172,7 +172,8 @@ public final class Diagnosis implements GroupPart {
                             ? "the member has lost data, and does not vote until a leader has repaired it"
                             : "the host has lost data, possibly including this group's log. The member does not"
                                     + " vote until a leader has repaired it. "
-                                    + LossScope.ADVICE_IF_LATE + LossScope.adviceIfNew(group.id())));
+                                    + LossScope.ADVICE_IF_LATE
+                                    + LossScope.adviceIfNew(group.id())));
         }
         missingFounders.explain()
                 .ifPresent(why -> problems.add(new Problem(GroupProblem.FOUNDER_MISSING, why)));

@@ -64,7 +64,8 @@ public final class FirstStates implements GroupPart {
                 compare(peer, answer);
             }
         }
-        if (!own.isEmpty() && group.status().leader() != 0 && open.isEmpty() && group.nanos() - dueNanos >= 0) {
+        if (!own.isEmpty() && group.status().leader() != 0 && open.isEmpty()
+                && group.nanos() - dueNanos >= 0) {
             dueNanos = group.nanos() + INTERVAL.toNanos();
             ask();
         }

@@ -74,6 +74,8 @@ final class StuckElection {
                         + " the member with the latest log: compare the"
                         + " last term first, and then the last index. A log with a higher term but a lower index"
                         + " may have diverged, so check its data before you choose it"
-                : group.advisesDeclareNew() ? ". " + LossScope.ADVICE_IF_LATE + LossScope.adviceIfNew(group.id()) : "";
+                : group.advisesDeclareNew()
+                        ? ". " + LossScope.ADVICE_IF_LATE + LossScope.adviceIfNew(group.id())
+                        : "";
     }
 }

@@ -290,9 +290,9 @@ public final class WorkingState<R> {
     private String explainEarlySave(Data data) {
         return "The host has called save before any load, because DirectoryState.hasData "
                 + (data == Data.SOME
-                        ? "returns true. To keep a copy of that data,"
+                        ? "returns true. If the state is empty, make hasData return false. If it has data,"
                         : "is not implemented. Implement hasData in " + state.getClass().getName()
-                                + ", and return false if the state has no files. If it has some,")
+                                + ", and return false if the state is empty or only in memory. If it has data,")
                 + " make save work before a load, or move the state's own files away";
     }
 
