@@ -103,7 +103,7 @@ class RowsOfImportsIT {
         scene.assertSays(report);
     }
 
-    @Row("which the import cannot replace")
+    @Row("which the … cannot replace")
     void mountPoint(Scene scene) throws Exception {
         Host host = scene.host("m1");
         scene.mount(Files.createDirectories(host.path("member")), "-t", "tmpfs", "jangada-test");

@@ -198,7 +198,8 @@ class OwnDataTest {
             }
             group.pass(30);
             for (Peer empty : group.peers.subList(1, 3)) {
-                assertThat(empty.problems(GroupProblem.FOUNDER_MISSING)).as("the database may be the last copy of a group")
+                assertThat(empty.problems(GroupProblem.FOUNDER_MISSING))
+                        .as("the database may be the last copy of a group")
                         .contains("members 1 have not");
                 empty.stop();
                 empty.open().host().declareNew(1);
