@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.EtcdServer;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.restore.EtcdImport;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,9 +34,10 @@ class BackToEtcdCommandTest {
         byte[] log = extract("member/wal/" + LOG, wal.resolve(LOG));
         String[] back = {"back-to-etcd", "--data-dir", data.toString(), "--wal-dir",
             wal.toString()};
-        try (EtcdServer member = EtcdServer.start(ServerConfig.builder("m", data).walDir(wal)
+        ServerConfig config = ServerConfig.builder("m", data).walDir(wal)
                 .listenClientUrls("http://127.0.0.1:0").advertiseClientUrls("http://127.0.0.1:1")
-                .listenPeerUrls("http://127.0.0.1:0").build())) {
+                .listenPeerUrls("http://127.0.0.1:0").build();
+        try (EtcdServer member = EtcdServer.start(config)) {
             member.ready().get();
             assertThat(Program.here("put", "later", "write", "--command-timeout=60s", "--endpoints",
                     "127.0.0.1:" + member.clientAddresses().getFirst().getPort()).exitCode())
@@ -47,7 +50,13 @@ class BackToEtcdCommandTest {
         String saved = folder.resolve("saved").toString();
         Program.Result refused = Program.here(back);
         assertThat(refused.exitCode()).isOne();
-        assertSavesTheLaterWrite(refused.output().split("\"jangada |\",", -1)[1], saved);
+        assertThat(refused.output()).contains("the running cluster", "whose log ends last")
+                .doesNotContain("--data-dir");
+        try (EtcdServer member = EtcdServer.start(config)) {
+            member.ready().get();
+            assertSavesTheLaterWrite(refused.output().split("\"jangada |\" ", -1)[1]
+                    + " --endpoints 127.0.0.1:" + member.clientAddresses().getFirst().getPort(), saved);
+        }
 
         Program.Result done = Program.here(Stream
                 .concat(Stream.of(back), Stream.of("--discard-writes")).toArray(String[]::new));
@@ -58,6 +67,20 @@ class BackToEtcdCommandTest {
         assertThat(wal.resolve(LOG)).hasBinaryContent(log);
         assertThat(Program.here(back).output()).contains("already has the data of etcd");
         assertSavesTheLaterWrite(done.output().split("To save it: jangada ", 2)[1].strip(), saved);
+    }
+
+    /** The member may have been stopped before the others, so it cannot speak for them. */
+    @Tag("thorough")
+    @Test
+    void memberWithoutLaterWritesWarnsThatOthersMayHaveSome(@TempDir Path data) throws Exception {
+        extract("member/snap/db", data.resolve("member/snap/db"));
+        extract("member/wal/" + LOG, data.resolve("member/wal/" + LOG));
+        EtcdImport.run(ServerConfig.builder("m", data).build());
+
+        Program.Result done = Program.here("back-to-etcd", "--data-dir", data.toString());
+
+        assertThat(done.exitCode()).isZero();
+        assertThat(done.output()).contains("others may have", "start etcd only if none refuses");
     }
 
     private static void assertSavesTheLaterWrite(String advice, String saved) {

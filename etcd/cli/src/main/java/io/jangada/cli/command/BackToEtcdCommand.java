@@ -40,10 +40,13 @@ public final class BackToEtcdCommand implements Callable<Integer> {
             return 0;
         }
         System.out.println(dataDir + " has the data of etcd again, as it was before the import");
-        System.out.println("etcd will not have the "
-                + (discardsWrites ? "writes and membership changes" : "membership changes")
-                + " made since the import. Run this command on every member before you start etcd.");
-        System.out.println("Jangada's data is kept. To save it: jangada snapshot save --data-dir "
+        System.out.println(discardsWrites
+                ? "etcd will not have the writes and membership changes made since the import. Run this"
+                        + " command on every member before you start etcd."
+                : "This member has received no writes since the import, but others may have. Run this"
+                        + " command on every member, and start etcd only if none refuses. etcd will not have"
+                        + " the membership changes made since the import.");
+        System.out.println("This member's Jangada data is kept. To save it: jangada snapshot save --data-dir "
                 + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
         return 0;
     }

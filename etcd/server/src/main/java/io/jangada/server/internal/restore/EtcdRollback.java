@@ -133,13 +133,14 @@ public final class EtcdRollback {
             throws StartException {
         Optional<String> sign = LaterWrites.find(places.walDir(), identity, etcdTerm);
         if (sign.isPresent()) {
-            boolean isDefault = places.walDir().equals(places.member().resolve("wal"));
-            throw new StartException(sign.get() + ". etcd would not have them. To keep them, run"
-                    + " \"jangada snapshot save --data-dir " + places.dataDir()
-                    + (isDefault ? "" : " --wal-dir " + places.walDir())
-                    + " FILE\", with --for-older-etcd for etcd 3.4 to 3.6, and restore that snapshot on"
-                    + " every etcd member: see docs/server/moving.md#by-a-snapshot. To roll back without"
-                    + " them, add --discard-writes");
+            throw new StartException(sign.get() + ". etcd would not have them. To keep them, start"
+                    + " Jangada on each member that you have not rolled back, stop the clients, and run"
+                    + " \"jangada snapshot save FILE\" against the running cluster, with --for-older-etcd"
+                    + " for etcd 3.4 to 3.6. Restore that snapshot on every etcd member: see"
+                    + " docs/server/moving.md#by-a-snapshot. If the cluster cannot start, save the data of"
+                    + " the member whose log ends last: see"
+                    + " docs/server/disasters.md#after-the-loss-of-a-majority. To roll back without the"
+                    + " writes, add --discard-writes");
         }
     }
 

@@ -30,6 +30,10 @@ final class LaterWrites {
      * @param etcdTerm the term of the last entry in etcd's data
      */
     static Optional<String> find(Path walDir, DataDirectory.Identity identity, long etcdTerm) {
+        if (!identity.origin().isImported()) { // A restored or new cluster counts its terms from 1.
+            return Optional.of("the member may have accepted writes since the import: its"
+                    + " cluster's origin is not that import, as after a restore");
+        }
         try {
             return find(Wal.readLazily(new FileDisk(), walDir, WalConfig.DEFAULT,
                     new WalIdentity(identity.clusterId(), identity.memberId()),

@@ -15,7 +15,9 @@ import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.server.OneMember;
 import io.jangada.server.StartException;
+import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.files.FileFaults;
 import io.jangada.server.internal.restore.EtcdRollback.Writes;
@@ -158,6 +160,26 @@ class EtcdRollbackTest {
         assertThat(EtcdRollback.run(config, Writes.REFUSE)).isPresent();
 
         EtcdFiles.TOGETHER.assertInPlace(folder);
+    }
+
+    /** The restored member has the ID of the imported one, and terms that are no higher than etcd's. */
+    @Test
+    void memberThatWasRestoredBesideEtcdsDataIsRefused() throws Exception {
+        EtcdFiles.TOGETHER.extract(folder);
+        ServerConfig config = EtcdFiles.TOGETHER.config(folder);
+        EtcdImport.run(config);
+        Path data = folder.resolve("data");
+        DataDirectory.Identity imported = DataDirectory.read(data);
+        Path restored = folder.resolve("restored");
+        SnapshotRestore.run(OneMember.config(restored).build(), data.resolve("member.etcd/snap/db"),
+                true, RevisionBump.NONE);
+        DirectoryMove.delete(data.resolve("member"));
+        Files.move(restored.resolve("member"), data.resolve("member"));
+        try (DataDirectory directory = DataDirectory.open(data, () -> imported)) {
+            directory.replace(imported.with(directory.identity().origin()));
+        }
+
+        assertRefused(config, "origin is not that import");
     }
 
     @Test
