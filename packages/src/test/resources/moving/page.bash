@@ -41,7 +41,17 @@ repoint_clients() {
   touch repointed
 }
 
+# If repoint_clients fails, the page's script lets the command finish, and then fails.
+# shellcheck disable=SC2317,SC2329 # The page calls these functions.
+switch_with_failing_repoint() (
+  set +e
+  jangada() { printf '%s\n' 'the target is open for writes' finished; }
+  repoint_clients() { false; }
+  ! step "switch $forth" &>failed.log && grep -q finished failed.log
+)
+
 switch() {
+  switch_with_failing_repoint
   step "switch $forth"
   rm repointed
   wait "$follower"

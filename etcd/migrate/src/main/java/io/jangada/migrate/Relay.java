@@ -3,6 +3,7 @@ package io.jangada.migrate;
 
 import com.google.common.collect.Sets;
 import io.grpc.StatusRuntimeException;
+import io.jangada.migrate.Switch.LeaseWait;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Calls;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread renews each lease at the target until the lease has run out at the source. That thread needs no call to the source. So a slow
  * or silent source only delays the release of a lock. Meanwhile the command's thread reads the source, and guards its fence.
  *
- * <p>The relay ends once the source has no stream that renews leases, and has seen no renewal for a while. Some clients make a call for
- * each renewal, and only waiting can rule them out.
+ * <p>Nothing shows that a client has left for good. So the relay ends only once each lease that may hold a lock has run out at the source,
+ * or all voters of the source are down.
  */
 final class Relay implements AutoCloseable {
     private static final Duration PAUSE_MIN = Duration.ofMillis(500);
@@ -35,9 +36,10 @@ final class Relay implements AutoCloseable {
     private static final int PROBLEMS_REPEATED_MAX = 5;
 
     private final Move move;
-    private final Duration renewalInterval;
+    private final LeaseWait leaseWait;
     private final Duration patience;
     private final Retries retries;
+    private final SourceVoters voters;
     private final Set<String> problems = new LinkedHashSet<>();
 
     /* Null until the relay begins. */
@@ -48,23 +50,24 @@ final class Relay implements AutoCloseable {
     private long revision;
     private long authRevision;
 
+    /** Null until the first round. */
+    private @Nullable Set<Long> lockless;
+
     private @Nullable SourceLeases earlier;
     /** The leases that the target lacked at the {@link #earlier} reading. */
     private Set<Long> missing = Set.of();
-    /** Whether this command has seen the target before the switch. */
-    private boolean hasSeenStandby;
     private boolean hasAnnounced;
 
-    /* When the source last responded, and the longest TTL that it had then. */
+    /* When the source last responded, and the longest TTL of a lock at that time. */
     private long heardNanos;
     private Duration longestTtl;
 
-    /** @param renewalInterval the longest time between two renewals by a client that keeps no stream open */
-    Relay(Move move, Duration renewalInterval, Duration patience) {
+    Relay(Move move, LeaseWait leaseWait, Duration patience) {
         this.move = move;
-        this.renewalInterval = renewalInterval;
+        this.leaseWait = leaseWait;
         this.patience = patience;
         retries = new Retries(move.progress()::say);
+        voters = new SourceVoters(move.source());
         longestTtl = patience;
     }
 
@@ -74,7 +77,6 @@ final class Relay implements AutoCloseable {
                 || look.ofTarget().isEmpty()) {
             return look;
         }
-        hasSeenStandby |= look.target().follows();
         if (look.target().isOpen()
                 && (look.source().isFenced() || look.state() == State.REOPENED)) {
             if (renewals == null) {
@@ -83,6 +85,7 @@ final class Relay implements AutoCloseable {
             }
             revision = look.source().revision();
             authRevision = UserReader.revision(move.source());
+            voters.update();
         }
         return look;
     }
@@ -95,8 +98,7 @@ final class Relay implements AutoCloseable {
     void run() {
         Renewals running = renewals;
         if (running == null) {
-            reportClients();
-            return;
+            return; // A Jangada source refuses renewals by itself.
         }
         heardNanos = System.nanoTime();
         if (retries.get(Retries.FOR_EVER, () -> relay(running))) {
@@ -108,15 +110,6 @@ final class Relay implements AutoCloseable {
         if (!problems.isEmpty()) {
             throw CommandFailure.error("the writes are switched, but " + problems.stream()
                     .limit(PROBLEMS_REPEATED_MAX).collect(Collectors.joining("; and ")));
-        }
-    }
-
-    /* A Jangada source refuses renewals by itself. */
-    private void reportClients() {
-        try {
-            move.progress().say(SourceClients.of(move.source()).words());
-        } catch (StatusRuntimeException failed) {
-            move.progress().say("cannot count the source's clients: " + Calls.text(failed));
         }
     }
 
@@ -133,6 +126,12 @@ final class Relay implements AutoCloseable {
                 }
                 retries.progressed();
             }
+            String takeover = "another migrate command has taken over, so this one no longer keeps"
+                    + " the locks of clients on the source: make sure that no client is left there";
+            switch (leaseWait) {
+                case WAIT -> report(takeover);
+                case SKIP -> move.progress().say(takeover);
+            }
             return false;
         } catch (StatusRuntimeException failed) {
             if (!givesUp(failed)) {
@@ -142,24 +141,26 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    /* A source that restarts has its leases again. One that is only cut off from this command may still have clients. */
+    /* A source that restarts has its leases again. After a whole TTL without a renewal, their holders know that they have lost them. */
     private boolean givesUp(StatusRuntimeException failed) {
         Duration silence = Duration.ofNanos(System.nanoTime() - heardNanos);
-        Duration enough = Collections
-                .min(List.of(patience, Collections.max(List.of(longestTtl, Switch.SILENCE_MIN))));
-        if (silence.compareTo(enough) >= 0 && move.source().client().unreachable().stream()
-                .filter(reason -> reason.contains("refused"))
-                .count() == move.source().client().endpoints().size()) {
+        if (silence.compareTo(restartMax()) >= 0 && voters.areAllDown()) {
             move.progress().say(
                     "the source has stopped. If it starts again while clients point at it, run this command again.");
             return true;
         }
         if (silence.compareTo(patience) >= 0) {
             report("this command can no longer keep the locks of clients on the source ("
-                    + Calls.text(failed) + "): stop the source, or run this command again");
+                    + Calls.text(failed) + "): stop all members of the source, or run this command again"
+                    + (voters.hasSeenAll() ? "" : " with all of them in --endpoints"));
             return true;
         }
         return false;
+    }
+
+    private Duration restartMax() {
+        return Collections
+                .min(List.of(patience, Collections.max(List.of(longestTtl, Switch.SILENCE_MIN))));
     }
 
     /* Returns false if another command has taken over. A rollback adds its mark, which is a role, before it removes the fence. */
@@ -168,8 +169,6 @@ final class Relay implements AutoCloseable {
         Look look = Look.again(move);
         if (look.source().follows() || !look.target().isOpen()) {
             look.told();
-            move.progress().say("another migrate command has taken over, so this one no longer"
-                    + " keeps the locks of clients on the source.");
             return false;
         }
         if (!look.source().isFenced() && look.state() != State.REOPENED) {
@@ -193,42 +192,43 @@ final class Relay implements AutoCloseable {
 
     /* Takes one round, with its pause. */
     private boolean hasHolders(Renewals running) {
-        SourceLeases leases = SourceLeases.read(move.source());
-        running.choose(leases.ids());
-        reportLostLeases(leases);
-        SourceClients clients = SourceClients.of(move.source());
+        voters.update();
+        if (lockless == null) {
+            lockless = LocklessLeases.of(move.source());
+        }
+        SourceLeases all = SourceLeases.read(move.source());
+        running.choose(all.ids());
+        SourceLeases locks = all.without(lockless);
+        reportLostLeases(locks);
         heardNanos = System.nanoTime();
-        longestTtl = leases.longestTtl();
-        if (!mayBeRenewed(leases, clients)) {
-            move.progress().say("no client renews a lease on the source any more.");
-            move.progress().say(clients.words());
+        longestTtl = locks.longestTtl();
+        if (locks.ids().isEmpty()) {
+            move.progress().say("no client can hold a lock on the source any more.");
+            return false;
+        }
+        if (leaseWait == LeaseWait.SKIP) {
+            move.progress().say("warning: a lock can get two holders if its client stays on the"
+                    + " source. These leases have yet to run out there: " + locks.words());
             return false;
         }
         if (!hasAnnounced) {
             hasAnnounced = true;
-            move.progress().say("repoint now: clients may still renew leases on the source. This"
-                    + " command keeps these leases alive on the target, and exits when no client is left.");
+            announce();
         }
-        move.progress().sometimes(() -> "leases with time left on the source: "
-                + leases.ids().size() + ". Renewed within "
-                + GoText.duration(renewalInterval.toNanos())
-                + ": " + leases.countRenewedWithin(renewalInterval)
-                + ". Streams that renew leases: "
-                + (clients.showsAllStreams()
-                        ? clients.renewalStreamCount()
-                        : "unknown, without /metrics from each member"));
-        pause(Duration.ofNanos(heardNanos - leases.begunNanos()));
+        move.progress().sometimes(
+                () -> "waiting for these leases to run out on the source: " + locks.words());
+        pause(Duration.ofNanos(heardNanos - all.begunNanos()));
         return true;
     }
 
-    private boolean mayBeRenewed(SourceLeases leases, SourceClients clients) {
-        // At any later time, the counters may only show that the members have just restarted.
-        boolean hasJustSwitched = hasSeenStandby && !hasAnnounced;
-        if (leases.ids().isEmpty() || (hasJustSwitched && clients.hasNoneRenewed())) {
-            return false;
-        }
-        return clients.renewalStreamCount() > 0 || leases.countRenewedWithin(renewalInterval) > 0
-                || (!clients.showsAllStreams() && leases.hasFreshLease());
+    private void announce() {
+        move.progress().say("repoint now: clients may still renew leases on the source. This command"
+                + " keeps these leases alive on the target until they have run out on the source.");
+        move.progress().say(voters.hasSeenAll()
+                ? "To end the wait sooner, stop all members of the source. This command then exits within "
+                        + GoText.duration(restartMax().toNanos()) + "."
+                : "warning: not all voters of the source respond at --endpoints, so this command"
+                        + " will fail if the source stops before its leases have run out.");
     }
 
     /* A lease that only the source has is no fault by itself: its client may have moved, and revoked it. */

@@ -1,16 +1,21 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.migrate;
 
+import com.google.common.collect.Maps;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
+import io.jangada.toolclient.output.GoText;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.LeaseReader;
 import io.jangada.toolclient.reader.Side;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The leases of a fenced etcd that have time left. The fence keeps etcd from revoking the others, but etcd acknowledges no renewal for them
@@ -23,6 +28,7 @@ import java.util.Set;
  */
 record SourceLeases(Map<Long, LeaseTimeToLiveResponse> byId, long begunNanos, long endedNanos,
         long term) {
+    private static final int NAMED_MAX = 5;
 
     static SourceLeases read(Side source) {
         long begunNanos = System.nanoTime();
@@ -45,17 +51,23 @@ record SourceLeases(Map<Long, LeaseTimeToLiveResponse> byId, long begunNanos, lo
         return byId.keySet();
     }
 
-    /** The number of leases whose TTL began again within {@code span}. */
-    long countRenewedWithin(Duration span) {
-        return byId.values().stream()
-                .filter(lease -> lease.getGrantedTTL() - lease.getTTL() <= span.toSeconds())
-                .count();
+    SourceLeases without(Set<Long> ids) {
+        return new SourceLeases(Map.copyOf(Maps.filterKeys(byId, id -> !ids.contains(id))),
+                begunNanos, endedNanos, term);
     }
 
-    /** Whether a lease has over half of its TTL left. etcd's client renews a lease after a third (etcd: lessor.recvKeepAlive). */
-    boolean hasFreshLease() {
+    /** Names the leases that run out last, with their time left. Long times are rounded up to minutes, so that the text seldom changes. */
+    String words() {
         return byId.values().stream()
-                .anyMatch(lease -> lease.getTTL() >= lease.getGrantedTTL() / 2);
+                .sorted(Comparator.comparingLong(LeaseTimeToLiveResponse::getTTL).reversed())
+                .limit(NAMED_MAX).map(lease -> {
+                    long seconds = lease.getTTL() + 1;
+                    return GoText.lease(lease.getID()) + " (within "
+                            + GoText.duration(TimeUnit.SECONDS.toNanos(
+                                    seconds > 60 ? Math.ceilDiv(seconds, 60) * 60 : seconds))
+                            + ")";
+                }).collect(Collectors.joining(", "))
+                + (byId.size() > NAMED_MAX ? ", and " + (byId.size() - NAMED_MAX) + " more" : "");
     }
 
     /** Whether a client has certainly renewed the lease {@code id} since the {@code earlier} reading. */

@@ -21,6 +21,11 @@ public final class Switch {
     private static final Pattern TLS_FAILURE = Pattern
             .compile("SSL|TLS|PKIX|certificate|subject alternative|handshake");
 
+    /** Whether a switch waits until no client can hold a lock on an etcd source. */
+    public enum LeaseWait {
+        WAIT, SKIP
+    }
+
     private final Move move;
     private final Duration pauseMax;
     private final Duration patience;
@@ -40,16 +45,12 @@ public final class Switch {
         access = new Access(move);
     }
 
-    /**
-     * Moves the writes from the source to the target, while {@link Follow} runs. Then blocks while clients renew leases on the source.
-     *
-     * @param renewalInterval the longest time between two renewals by a client that keeps no stream open
-     */
-    public void run(boolean isForced, Duration renewalInterval) {
+    /** Moves the writes from the source to the target, while {@link Follow} runs. Then keeps the locks of clients on an etcd source. */
+    public void run(boolean isForced, LeaseWait leaseWait) {
         if (isForced) {
             move.histories().beThorough();
         }
-        try (Relay relay = new Relay(move, renewalInterval, patience)) {
+        try (Relay relay = new Relay(move, leaseWait, patience)) {
             retries.run(patience, () -> openTarget(isForced, relay));
             relay.run();
         }

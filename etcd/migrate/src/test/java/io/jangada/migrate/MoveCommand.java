@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.jangada.harness.Polling;
+import io.jangada.migrate.Switch.LeaseWait;
 import io.jangada.toolclient.connection.EtcdClient;
 import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.fixture.Route;
@@ -37,7 +38,7 @@ final class MoveCommand implements AutoCloseable {
     private volatile @Nullable Thread background;
     private volatile Consumer<MoveCommand> beforeCall = _ -> {};
     private volatile Duration patience = Polling.PATIENCE;
-    private volatile Duration renewalInterval = Duration.ofMillis(1);
+    private volatile LeaseWait leaseWait = LeaseWait.SKIP;
     private volatile @Nullable RuntimeException crash;
     private volatile @Nullable Follow follow;
     private volatile boolean isKilled;
@@ -74,9 +75,9 @@ final class MoveCommand implements AutoCloseable {
         return this;
     }
 
-    /** Sets {@code --renewal-interval}. */
-    MoveCommand expectingRenewals(Duration interval) {
-        renewalInterval = interval;
+    /** Leaves out {@code --skip-lease-wait}, which most tests need because their leases last an hour. */
+    MoveCommand waitingForLeases() {
+        leaseWait = LeaseWait.WAIT;
         return this;
     }
 
@@ -109,7 +110,7 @@ final class MoveCommand implements AutoCloseable {
         Switch change = new Switch(move, Collections.max(List.of(patience, PAUSE_MAX)), patience);
         switch (words) {
             case "check" -> lines.add("may begin: " + new Check(move).run(Duration.ofMillis(10)));
-            case "switch", "switch --force" -> change.run(words.endsWith("force"), renewalInterval);
+            case "switch", "switch --force" -> change.run(words.endsWith("force"), leaseWait);
             case "switch --abort" -> change.abort();
             case "switch --without-source" -> change.openWithoutSource();
             case "switch --without-source, no --endpoints" -> change.openWithoutRecordedSource();

@@ -65,19 +65,19 @@ class MovedClientsIT extends TwoClusters {
             follow(etcd).close();
             Switch change = new Switch(move, Polling.PATIENCE, Polling.PATIENCE);
 
-            assertThatThrownBy(() -> change.run(false, Duration.ZERO)).hasMessageContainingAll(
+            assertThatThrownBy(() -> change.run(false, Switch.LeaseWait.WAIT)).hasMessageContainingAll(
                     "orders",
                     "--client-cert-auth");
 
             assertThat(etcd.side().alarms()).isEmpty();
             restart(jangada, "--client-cert-auth");
-            change.run(false, Duration.ZERO);
+            change.run(false, Switch.LeaseWait.WAIT);
 
             restart(etcd, "--client-cert-auth=false");
             follow(jangada).close();
             Switch back = new Switch(Move.of(to, from, files, lines::add), Polling.PATIENCE,
                     Polling.PATIENCE);
-            assertThatThrownBy(() -> back.run(false, Duration.ZERO)).hasMessageContainingAll(
+            assertThatThrownBy(() -> back.run(false, Switch.LeaseWait.WAIT)).hasMessageContainingAll(
                     "orders",
                     "--client-cert-auth");
         }

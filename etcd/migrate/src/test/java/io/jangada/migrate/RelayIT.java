@@ -4,12 +4,14 @@ package io.jangada.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.grpc.stub.BlockingClientCall;
+import com.google.protobuf.ByteString;
 import io.jangada.api.etcd.AuthRoleAddRequest;
+import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseKeepAliveRequest;
-import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseRevokeRequest;
+import io.jangada.api.etcd.PutRequest;
+import io.jangada.toolclient.fixture.OneMember;
 import io.jangada.toolclient.reader.LeaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RelayIT extends TwoClusters {
     private static final long HELD = 7;
     private static final long ABANDONED = 8;
+    private static final long OF_EVENTS = 9;
+    private static final String EVENT_KEY = "/registry/events/default/web.1";
     private static final long HOUR = 3_600;
     /** A lease of this TTL outlasts a pause of the JVM. */
     private static final long SHORT_TTL_SECONDS = 10;
@@ -33,52 +37,55 @@ class RelayIT extends TwoClusters {
         super(folder);
     }
 
-    /** The client makes a call for each renewal. The abandoned lease shows that a whole TTL has passed on the target. */
+    /** The client's first renewal comes after the switch. The abandoned lease shows that a whole TTL has passed on the target. */
     @Test
     void leaseLivesOnTheTargetWhileItsClientRenewsItOnTheSource() {
         MoveCommand follower = follow(etcd);
-        grant(etcd, HELD, SHORT_TTL_SECONDS);
-        grant(etcd, ABANDONED, SHORT_TTL_SECONDS);
-        renewOnce();
-        MoveCommand change = command("switch", etcd).expectingRenewals(Duration.ofHours(1)).start();
+        lock(HELD, SHORT_TTL_SECONDS);
+        lock(ABANDONED, SHORT_TTL_SECONDS);
+        MoveCommand change = waitingSwitch().start();
         follower.succeeds();
 
         await(change, () -> {
-            renewOnce();
+            renew();
             return !leasesOfTarget().contains(ABANDONED);
         });
 
         assertThat(leasesOfTarget()).containsExactly(HELD);
-        assertThat(change.succeeds()).contains("repoint now", "no client renews a lease");
+        assertThat(change.succeeds()).contains("repoint now", "no client can hold a lock");
+        assertThat(secondsLeft(etcd, HELD)).isNegative();
     }
 
     @Test
-    void switchExitsAtOnceIfNoClientHasEverRenewedALease() {
+    void leasesWithoutKeysOrWithEventsDoNotDelayTheExit() {
         grant(etcd, HELD, HOUR);
+        grant(etcd, OF_EVENTS, HOUR);
+        put(EVENT_KEY, "k8s\0", OF_EVENTS);
         follow(etcd);
 
-        assertThat(
-                command("switch", etcd).expectingRenewals(Duration.ofHours(1)).start().succeeds())
-                .doesNotContain("repoint now");
+        assertThat(waitingSwitch().start().succeeds()).doesNotContain("repoint now");
     }
 
     @Test
-    void repeatedSwitchWaitsForTheStreamOfALongLeaseAndGuardsTheFence() {
-        var stream = hold();
-        switchAndWait().close();
-        MoveCommand again = command("switch", etcd).start();
+    void switchWaitsForEachLongLeaseThatMayHoldALockUnlessToldNotTo() {
+        grant(etcd, ABANDONED, 2 * HOUR);
+        put(EVENT_KEY + "-lookalike", "", ABANDONED);
+        grant(etcd, HELD, HOUR);
+        put(EVENT_KEY, "k8s\0", HELD);
+        put("lock", "", HELD);
 
-        etcd.disarm();
-        await(again, () -> again.says("has raised it again"));
-        assertRefuses(etcd, "corrupt cluster");
-        stream.halfClose();
+        MoveCommand change = switchAndWait();
 
-        assertThat(again.succeeds()).contains("Streams that renew leases: 1");
+        await(change, () -> change.says("run out on the source: 0000000000000008 (within ")
+                && change.says("), 0000000000000007 (within "));
+        assertThat(change.says("stop all members of the source")).isTrue();
+        change.close();
+        assertThat(run("switch", etcd).succeeds()).contains("two holders", "0000000000000007");
     }
 
     @Test
     void changesOfTheSourceAndLostLeasesFailTheSwitchAtItsEnd() {
-        var stream = hold();
+        lock(HELD, HOUR);
         MoveCommand change = switchAndWait();
 
         whileHeld(change, () -> {
@@ -86,79 +93,88 @@ class RelayIT extends TwoClusters {
             etcd.put("stray", "");
         });
         etcd.side().auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("late").build());
-        LeaseGrpc.newBlockingStub(jangada.asRoot())
-                .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(HELD).build());
+        revoke(jangada);
         await(change, () -> {
-            renew(stream);
+            renew();
             return change.says("two holders") && change.says("users or roles");
         });
-        stream.halfClose();
+        whileHeld(change, () -> {
+            etcd.disarm();
+            revoke(etcd);
+        });
 
         change.fails();
-        assertThat(change.lastLine()).contains("accepted writes after revision 2",
+        assertThat(change.lastLine()).contains("accepted writes after revision 3",
                 "users or roles", "lease 0000000000000007");
     }
 
     @Test
-    void switchOutlastsARestartOfTheSourceAndEndsWhenTheSourceStops() throws IOException {
-        hold();
-        follow(etcd);
-        MoveCommand change = command("switch", etcd).expectingRenewals(Duration.ofHours(1)).start();
-        await(change, () -> change.says("repoint now"));
+    void repeatedSwitchOutlastsARestartOfTheSourceAndEndsWhenTheSourceStops() throws IOException {
+        lock(HELD, HOUR);
+        switchAndWait().close();
+        MoveCommand again = waitingSwitch().start();
 
         etcd.stop();
-        await(change, () -> change.says("trying again"));
+        await(again, () -> again.says("trying again"));
         etcd.start();
         etcd.disarm();
-        await(change, () -> change.says("has raised it again"));
-        change.close();
+        await(again, () -> again.says("has raised it again"));
+        assertRefuses(etcd, "corrupt cluster");
+        again.close();
 
-        hold();
-        MoveCommand brief = command("switch", etcd).waiting(Duration.ofSeconds(6)).start();
+        MoveCommand brief = waitingSwitch().waiting(Duration.ofSeconds(6)).start();
         etcd.stop();
         assertThat(brief.succeeds()).contains("the source has stopped");
     }
 
     @Test
-    void rollbackTakesOverFromAWaitingSwitch() {
-        hold();
+    void waitingSwitchFailsIfARollbackTakesOver() {
+        lock(HELD, HOUR);
         MoveCommand change = switchAndWait();
 
         MoveCommand back = command("follow", jangada).start();
 
-        assertThat(change.succeeds()).contains("another migrate command has taken over");
+        assertThat(change.fails()).contains("another migrate command has taken over");
         jangada.put("new", "");
         caughtUp(back);
     }
 
+    private MoveCommand waitingSwitch() {
+        return command("switch", etcd).waitingForLeases();
+    }
+
     private MoveCommand switchAndWait() {
         MoveCommand follower = follow(etcd);
-        MoveCommand change = command("switch", etcd).start();
+        MoveCommand change = waitingSwitch().start();
         await(change, () -> change.says("repoint now"));
         follower.succeeds();
         return change;
     }
 
-    /* Opens a stream that renews a long lease. */
-    private BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> hold() {
-        if (LeaseReader.ids(etcd.side()).isEmpty()) {
-            grant(etcd, HELD, HOUR);
-        }
+    private void lock(long lease, long ttlSeconds) {
+        grant(etcd, lease, ttlSeconds);
+        put("lock/" + lease, "", lease);
+    }
+
+    private void put(String key, String value, long lease) {
+        KVGrpc.newBlockingStub(etcd.asRoot())
+                .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key))
+                        .setValue(ByteString.copyFromUtf8(value)).setLease(lease).build());
+    }
+
+    /* Makes a call for each renewal, like a client of the JSON API. */
+    private void renew() {
         var stream = LeaseGrpc.newBlockingV2Stub(etcd.asRoot()).leaseKeepAlive();
-        renew(stream);
-        return stream;
-    }
-
-    private void renewOnce() {
-        hold().halfClose();
-    }
-
-    private static void renew(
-            BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream) {
         assertThat(assertDoesNotThrow(() -> {
             stream.write(LeaseKeepAliveRequest.newBuilder().setID(HELD).build());
             return stream.read().getTTL();
         })).isPositive();
+        stream.halfClose();
+    }
+
+    private static void revoke(OneMember member) {
+        LeaseGrpc.newBlockingStub(member.asRoot())
+                .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(HELD).build());
     }
 
     private Set<Long> leasesOfTarget() {

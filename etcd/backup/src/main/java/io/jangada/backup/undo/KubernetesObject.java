@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** A value as the Kubernetes API server stores it: protobuf for built-in resources, JSON for custom ones, or encrypted. */
 record KubernetesObject(ByteString value) {
@@ -17,14 +16,6 @@ record KubernetesObject(ByteString value) {
     private static final ByteString JSON = ByteString.copyFromUtf8("{");
     /** The field numbers of runtime.Unknown.raw, each object's metadata, and ObjectMeta.deletionTimestamp. */
     private static final List<Integer> DELETION_TIMESTAMP = List.of(2, 1, 9);
-    private static final Pattern EVENT_KEY = Pattern.compile(".*/events/[^/]+/[^/]+");
-
-    /** Whether this value of {@code key} is an Event. Protobuf and encrypted values both begin with "k8s". */
-    boolean isEventAt(ByteString key) {
-        return EVENT_KEY.matcher(key.toStringUtf8()).matches()
-                && (value.startsWith(ByteString.copyFromUtf8("k8s"))
-                        || value.startsWith(ByteString.copyFromUtf8("{\"kind\":\"Event\"")));
-    }
 
     boolean isReadable() {
         return value.startsWith(PROTOBUF) || value.startsWith(JSON);

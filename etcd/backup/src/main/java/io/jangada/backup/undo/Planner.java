@@ -4,6 +4,7 @@ package io.jangada.backup.undo;
 import io.jangada.api.mvcc.KeyValue;
 import io.jangada.backup.undo.Tally.Fate;
 import io.jangada.toolclient.output.GoText;
+import io.jangada.toolclient.reader.KubernetesEvents;
 import io.jangada.toolclient.reader.Progress;
 import java.util.Iterator;
 import java.util.List;
@@ -88,9 +89,7 @@ final class Planner {
             };
             if (WRITTEN.contains(fate) && leased == Undo.Leased.LEAVE_OUT
                     && (then.getLease() != 0 || now.getLease() != 0)) {
-                fate = new KubernetesObject(then.getValue()).isEventAt(then.getKey())
-                        ? Fate.EVENT
-                        : Fate.LEASED;
+                fate = KubernetesEvents.isEvent(then) ? Fate.EVENT : Fate.LEASED;
             }
             if (fate == Fate.SAME || fate == Fate.EVENT) {
                 tally.addUnnamed(fate, 1);

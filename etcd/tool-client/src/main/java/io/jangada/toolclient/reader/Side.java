@@ -324,6 +324,12 @@ public final class Side {
         return members.stream().map(Login::endpoint).toList();
     }
 
+    /** The member ID at each of the {@link #answeringEndpoints}. */
+    public Map<String, Long> memberIds() {
+        return members.stream().collect(
+                Collectors.toMap(Login::endpoint, one -> one.status().getHeader().getMemberId()));
+    }
+
     /** The endpoints at which no voter answered at the last connection. */
     public List<String> silentEndpoints() {
         return client.endpoints().stream().filter(

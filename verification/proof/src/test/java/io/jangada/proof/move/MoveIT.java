@@ -49,7 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 @Tag("moves")
 class MoveIT {
-    private static final String[] PATIENT = {"--max-pause=1m", "--wait=3m"};
+    /** For a switch. Most leases here last an hour. */
+    private static final String[] PATIENT = {"--max-pause=1m", "--wait=3m", "--skip-lease-wait"};
     /** For a command that tries only once. */
     private static final String PATIENT_DIAL = "--dial-timeout=1m";
     /** A member gives up on a request after 5 s and two election timeouts. A large one can take longer than the usual 7 s. */
@@ -87,6 +88,24 @@ class MoveIT {
         follow.exits(0);
         refuses(etcd, "corrupt cluster");
         assertThat(jangada.put("after the switch", 1)).isEqualTo(lastRevision + 1);
+    }
+
+    /** The other two members still acknowledge renewals. */
+    @Test
+    void switchFailsIfItLosesTheOnlyListedMemberOfThree() throws IOException {
+        Site etcd = sites.etcd(3, "--election-timeout=5000");
+        Site jangada = sites.jangada(1, PATIENT_MEMBER);
+        etcd.grant(1, HOUR);
+        etcd.put("lock", 1);
+        LoggedProcess follow = sites.migrate("follow", etcd, jangada).says("the hashes are equal");
+        LoggedProcess change = sites.migrate("switch", etcd.endpoints().split(",", -1)[0],
+                jangada.endpoints(), "--max-pause=1m", "--wait=15s").says("repoint now");
+        follow.exits(0);
+
+        etcd.members().getFirst().close();
+
+        assertThat(change.exits(1)).contains("with all of them in --endpoints")
+                .doesNotContain("the source has stopped");
     }
 
     @Test
@@ -364,7 +383,7 @@ class MoveIT {
             }, TcpProxy.Filter.PASS);
         })) {
             String endpoint = "https://127.0.0.1:" + proxy.port();
-            assertThat(sites.migrate("switch", jangada, endpoint, "--max-pause=1s", "--wait=3m")
+            assertThat(sites.migrate("switch", jangada.endpoints(), endpoint, "--max-pause=1s", "--wait=3m")
                     .exits(1)).contains(
                             "the source is open again: the write pause exceeded --max-pause of 1s");
         }

@@ -93,7 +93,7 @@ class MoveUnderLoadIT {
         // A shared machine promises no times, so only the full run has the usual limit.
         String switched = sites
                 .migrate("switch", source, target, IS_FULL ? "--wait=10m" : "--wait=3m",
-                        IS_FULL ? "--max-pause=2s" : "--max-pause=1m", "--renewal-interval=2s")
+                        IS_FULL ? "--max-pause=2s" : "--max-pause=1m", "--skip-lease-wait")
                 .exits(0);
         Site.await(() -> "a write at the target", () -> load.pauses().size() > pauseCount);
         double seconds = (System.nanoTime() - begunNanos) / 1e9;

@@ -69,14 +69,14 @@ public final class Sites implements AutoCloseable {
     /** Starts {@code jangada migrate verb}, as root with a password unless {@code flags} say otherwise. */
     public LoggedProcess migrate(String verb, Site source, Site target, String... flags)
             throws IOException {
-        return migrate(verb, source, target.endpoints(), flags);
+        return migrate(verb, source.endpoints(), target.endpoints(), flags);
     }
 
-    /** The same, with the endpoints of the target. */
-    LoggedProcess migrate(String verb, Site source, String target, String... flags)
+    /** The same, with the endpoints of both clusters. */
+    LoggedProcess migrate(String verb, String source, String target, String... flags)
             throws IOException {
         List<String> command = new ArrayList<>(
-                List.of(JANGADA, "migrate", verb, "--endpoints=" + source.endpoints(),
+                List.of(JANGADA, "migrate", verb, "--endpoints=" + source,
                         "--dest-endpoints=" + target, "--user=root:" + Site.PASSWORD,
                         "--temp-dir=" + folder, "--dial-timeout=20s",
                         "--command-timeout=1m"));

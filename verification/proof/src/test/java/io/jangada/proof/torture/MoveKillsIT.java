@@ -132,7 +132,7 @@ class MoveKillsIT {
         phase = 2 * number + 1;
         LoggedProcess change = sites
                 .migrate("switch", source, target, "--max-pause=1m", "--wait=3m",
-                        "--renewal-interval=1s")
+                        "--skip-lease-wait")
                 .says("stopping the writes");
         kill(Map.of("follow", follow, "switch", change), 400, random);
         for (int i = 0; i < 3 && change.awaitExit() != 0; i++) {

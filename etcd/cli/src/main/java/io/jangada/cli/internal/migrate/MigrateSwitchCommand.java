@@ -3,6 +3,7 @@ package io.jangada.cli.internal.migrate;
 
 import io.jangada.cli.client.GoDurationConverter;
 import io.jangada.migrate.Switch;
+import io.jangada.migrate.Switch.LeaseWait;
 import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** See {@link Switch}. */
-@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and enable writes on the target. Requires a running \"migrate follow\". While clients renew leases on an etcd source, the command keeps running, and keeps their locks on the target. So repoint the clients as soon as it prints \"the target is open for writes\". If interrupted, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and enable writes on the target. Requires a running \"migrate follow\". With an etcd source, the command then keeps the locks of its clients on the target, until their leases have run out on etcd, or etcd has stopped. So repoint the clients as soon as it prints \"the target is open for writes\". If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateSwitchCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
@@ -27,8 +28,8 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     @Option(names = "--wait", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Timeout for the target to catch up, or for a cluster to respond (default: ${DEFAULT-VALUE}).")
     private Duration patience = Duration.ZERO;
 
-    @Option(names = "--renewal-interval", paramLabel = "DURATION", defaultValue = "1m", converter = GoDurationConverter.class, description = "Longest time between two lease renewals by a client that keeps no stream open, such as a client of the JSON API. The command waits this long for such clients on the source, unless their leases run out first (default: ${DEFAULT-VALUE}).")
-    private Duration renewalInterval = Duration.ZERO;
+    @Option(names = "--skip-lease-wait", description = "Exit without waiting for leases to run out on an etcd source. Caution: if a client keeps renewing its lease on etcd, its lock gets a second holder on the target.")
+    private boolean skipsLeaseWait;
 
     @Option(names = "--abort", description = "Cancel an interrupted switch, so that the source accepts writes again.")
     private boolean aborts;
@@ -46,7 +47,6 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         MoveOptions.requirePositive("--max-pause", pauseMax);
         MoveOptions.requirePositive("--wait", patience);
-        MoveOptions.requirePositive("--renewal-interval", renewalInterval);
         if (aborts && isSourceLost) {
             throw CommandFailure
                     .badArguments("--abort and --without-source cannot be used together");
@@ -67,7 +67,7 @@ public final class MigrateSwitchCommand implements Callable<Integer> {
             } else if (isSourceLost) {
                 change.openWithoutRecordedSource();
             } else {
-                change.run(isForced, renewalInterval);
+                change.run(isForced, skipsLeaseWait ? LeaseWait.SKIP : LeaseWait.WAIT);
             }
         });
     }
