@@ -55,7 +55,8 @@ class BackToEtcdCommandTest {
         try (EtcdServer member = EtcdServer.start(config)) {
             member.ready().get();
             assertSavesTheLaterWrite(refused.output().split("\"jangada |\" ", -1)[1]
-                    + " --endpoints 127.0.0.1:" + member.clientAddresses().getFirst().getPort(), saved);
+                    + " --endpoints 127.0.0.1:" + member.clientAddresses().getFirst().getPort(),
+                    saved);
         }
 
         Program.Result done = Program.here(Stream

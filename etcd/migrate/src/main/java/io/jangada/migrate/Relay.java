@@ -151,7 +151,8 @@ final class Relay implements AutoCloseable {
         }
         if (silence.compareTo(patience) >= 0) {
             report("this command can no longer keep the locks of clients on the source ("
-                    + Calls.text(failed) + "): stop all members of the source, or run this command again"
+                    + Calls.text(failed)
+                    + "): stop all members of the source, or run this command again"
                     + (voters.hasSeenAll() ? "" : " with all of them in --endpoints"));
             return true;
         }
@@ -222,8 +223,9 @@ final class Relay implements AutoCloseable {
     }
 
     private void announce() {
-        move.progress().say("repoint now: clients may still renew leases on the source. This command"
-                + " keeps these leases alive on the target until they have run out on the source.");
+        move.progress()
+                .say("repoint now: clients may still renew leases on the source. This command"
+                        + " keeps these leases alive on the target until they have run out on the source.");
         move.progress().say(voters.hasSeenAll()
                 ? "To end the wait sooner, stop all members of the source. This command then exits within "
                         + GoText.duration(restartMax().toNanos()) + "."

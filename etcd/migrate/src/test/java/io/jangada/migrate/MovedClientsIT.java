@@ -65,9 +65,10 @@ class MovedClientsIT extends TwoClusters {
             follow(etcd).close();
             Switch change = new Switch(move, Polling.PATIENCE, Polling.PATIENCE);
 
-            assertThatThrownBy(() -> change.run(false, Switch.LeaseWait.WAIT)).hasMessageContainingAll(
-                    "orders",
-                    "--client-cert-auth");
+            assertThatThrownBy(() -> change.run(false, Switch.LeaseWait.WAIT))
+                    .hasMessageContainingAll(
+                            "orders",
+                            "--client-cert-auth");
 
             assertThat(etcd.side().alarms()).isEmpty();
             restart(jangada, "--client-cert-auth");
@@ -77,9 +78,10 @@ class MovedClientsIT extends TwoClusters {
             follow(jangada).close();
             Switch back = new Switch(Move.of(to, from, files, lines::add), Polling.PATIENCE,
                     Polling.PATIENCE);
-            assertThatThrownBy(() -> back.run(false, Switch.LeaseWait.WAIT)).hasMessageContainingAll(
-                    "orders",
-                    "--client-cert-auth");
+            assertThatThrownBy(() -> back.run(false, Switch.LeaseWait.WAIT))
+                    .hasMessageContainingAll(
+                            "orders",
+                            "--client-cert-auth");
         }
     }
 

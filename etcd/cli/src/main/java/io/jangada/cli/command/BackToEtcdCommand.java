@@ -46,8 +46,9 @@ public final class BackToEtcdCommand implements Callable<Integer> {
                 : "This member has received no writes since the import, but others may have. Run this"
                         + " command on every member, and start etcd only if none refuses. etcd will not have"
                         + " the membership changes made since the import.");
-        System.out.println("This member's Jangada data is kept. To save it: jangada snapshot save --data-dir "
-                + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
+        System.out.println(
+                "This member's Jangada data is kept. To save it: jangada snapshot save --data-dir "
+                        + kept.get() + walFlag(config.walDir(), kept.get()) + " FILE");
         return 0;
     }
 

@@ -383,7 +383,8 @@ class MoveIT {
             }, TcpProxy.Filter.PASS);
         })) {
             String endpoint = "https://127.0.0.1:" + proxy.port();
-            assertThat(sites.migrate("switch", jangada.endpoints(), endpoint, "--max-pause=1s", "--wait=3m")
+            assertThat(sites
+                    .migrate("switch", jangada.endpoints(), endpoint, "--max-pause=1s", "--wait=3m")
                     .exits(1)).contains(
                             "the source is open again: the write pause exceeded --max-pause of 1s");
         }
