@@ -17,7 +17,6 @@ import io.jangada.server.OneMember;
 import io.jangada.server.StartException;
 import io.jangada.server.backup.RevisionBump;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.datadir.DirectoryMove;
 import io.jangada.server.internal.files.FileFaults;
 import io.jangada.server.internal.restore.EtcdRollback.Writes;
@@ -169,15 +168,14 @@ class EtcdRollbackTest {
         ServerConfig config = EtcdFiles.TOGETHER.config(folder);
         EtcdImport.run(config);
         Path data = folder.resolve("data");
-        DataDirectory.Identity imported = DataDirectory.read(data);
         Path restored = folder.resolve("restored");
-        SnapshotRestore.run(OneMember.config(restored).build(), data.resolve("member.etcd/snap/db"),
-                true, RevisionBump.NONE);
+        String peerUrlOfEtcd = "http://127.0.0.1:31380";
+        SnapshotRestore.run(
+                OneMember.config(restored).initialAdvertisePeerUrls(peerUrlOfEtcd)
+                        .initialCluster("m=" + peerUrlOfEtcd).build(),
+                data.resolve("member.etcd/snap/db"), true, RevisionBump.NONE);
         DirectoryMove.delete(data.resolve("member"));
         Files.move(restored.resolve("member"), data.resolve("member"));
-        try (DataDirectory directory = DataDirectory.open(data, () -> imported)) {
-            directory.replace(imported.with(directory.identity().origin()));
-        }
 
         assertRefused(config, "origin is not that import");
     }
