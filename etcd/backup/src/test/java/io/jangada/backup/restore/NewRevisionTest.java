@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NewRevisionTest {
     private static final long BILLION = 1_000_000_000;
@@ -49,6 +51,17 @@ class NewRevisionTest {
         production.bump(7).snapshot();
 
         assertThat(next().highest()).isEqualTo(production.end().revision());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followsTheClockAfterARestoreThatWasBackedUp(boolean wasRounded) throws IOException {
+        long first = next().at(NOW);
+        production.fork().bump(wasRounded ? new NewRevision(first).rounded() : first)
+                .with(header -> header.setTimeMillis(NOW.toEpochMilli())).begin();
+        long seenByClients = next().at(NOW.plusSeconds(60)) + 60 * 100_000;
+
+        assertThat(next().at(NOW.plusSeconds(120))).isGreaterThan(seenByClients);
     }
 
     @Test
