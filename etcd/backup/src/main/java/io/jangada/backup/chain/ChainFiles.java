@@ -63,6 +63,12 @@ public record ChainFiles(Destination destination, Progress progress) {
                 .flatMap(name -> FileName.chainOf(name).stream()).collect(Collectors.toSet());
     }
 
+    /** Those of {@code chains} that a writer may continue. An interrupted {@link #forget} leaves files behind. */
+    public List<Chain> withoutForgotten(List<Chain> chains) throws IOException {
+        Set<Long> forgotten = chains.isEmpty() ? Set.of() : forgotten();
+        return chains.stream().filter(chain -> !forgotten.contains(chain.number())).toList();
+    }
+
     /** Deletes all files of {@code chain}, and first records that they are not lost. Idempotent. */
     public void forget(Chain chain) throws IOException {
         if (!forgotten().contains(chain.number())) {

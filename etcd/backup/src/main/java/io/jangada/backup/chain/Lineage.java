@@ -24,7 +24,13 @@ import java.util.stream.Collectors;
 public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends) {
     /** How a chain leads to a later one, the weakest first. */
     public enum Link {
-        NONE, RESTART, RUN
+        NONE,
+        /** A restart after which the comparison proved nothing. It allows no deletion. */
+        UNPROVEN,
+        /** A restart after which the source had the older chain's last events. */
+        RESTART,
+        /** A member has kept running. */
+        RUN
     }
 
     public Lineage {
@@ -53,8 +59,11 @@ public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends)
                 && shareRun(ends.get(older), later))) {
             return Link.RUN;
         }
-        return ancestry.getSameSourceList().contains(older) && lastNumbers.getOrDefault(older,
-                0L) <= ancestry.getLastSegmentsOrDefault(older, 0) ? Link.RESTART : Link.NONE;
+        if (!ancestry.getSameSourceList().contains(older) || lastNumbers.getOrDefault(older,
+                0L) > ancestry.getLastSegmentsOrDefault(older, 0)) {
+            return Link.NONE;
+        }
+        return later.getDivergedChain() < older ? Link.RESTART : Link.UNPROVEN;
     }
 
     /** The chains that lead to {@code last}, also by way of other chains. A path is as strong as its weakest link. */

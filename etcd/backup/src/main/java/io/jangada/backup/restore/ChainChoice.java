@@ -94,10 +94,10 @@ record ChainChoice(List<Chain> chains, Lineage lineage) {
             if (end.getChain() == chains.getLast().number()
                     || ChainFacts.of(end).mayHaveWriter(nowMillis)) {
                 kept.remove(end.getChain());
-                lineage.before(end).forEach((older, link) -> end(older)
-                        .filter(one -> ChainFacts.of(one).isReplacedBy(link))
-                        .ifPresent(_ -> kept.remove(older)));
             }
+            kept.removeIf(older -> !isAhead(older, end) && end(older)
+                    .filter(one -> ChainFacts.of(one).isReplacedBy(lineage.link(older, end)))
+                    .isPresent());
         }
         return kept;
     }

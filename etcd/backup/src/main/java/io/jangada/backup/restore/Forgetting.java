@@ -8,8 +8,12 @@ import io.jangada.toolclient.output.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 
-/** Deletes one chain on the operator's order. */
-public record Forgetting(ChainFiles files, Moments moments) {
+/**
+ * Deletes one chain on the operator's order.
+ *
+ * @param isForced whether the newest chain may go although its writer has recorded no stop
+ */
+public record Forgetting(ChainFiles files, Moments moments, boolean isForced) {
     /**
      * Deletes the chain with this number, and returns it as it was listed. A chain whose files are already gone no longer counts as lost.
      *
@@ -38,6 +42,12 @@ public record Forgetting(ChainFiles files, Moments moments) {
             throw CommandFailure.error("refusing to delete chain " + chain.number()
                     + ", because no other chain in " + files.destination()
                     + " has a complete snapshot");
+        }
+        if (!isForced && all.getLast().chain().number() == chain.number() && chain.last()
+                .filter(last -> ChainFacts.of(last.header()).writer().getHasStopped()).isEmpty()) {
+            throw CommandFailure.error("refusing to delete chain " + chain.number()
+                    + ", because it is the newest, and its \"backup run\" process has not recorded a stop."
+                    + " The process may be waiting for its cluster. To delete the chain anyway, add --force");
         }
         files.forget(chain);
         return chain;

@@ -52,9 +52,9 @@ public final class Expiry {
         Map<Long, Long> cuts = new TreeMap<>();
         for (ChainFacts chain : inventory.chains()) {
             long periodMillis = periodMillis(chain);
-            if (chain.isReplacedBy(links.getOrDefault(chain.number(), Link.NONE))
-                    && isOld(chain.end(), periodMillis)
-                    && newestIntact(own.snapshots(), check).isPresent()) {
+            // Only the record of a later chain can show that a whole chain has expired, and is not lost.
+            if (chain.number() < own.number() && isOld(chain.end(), periodMillis)
+                    && newestIntact(replacements(chain), check).isPresent()) {
                 cuts.put(chain.number(), ALL);
             } else {
                 // The oldest kept moment needs the last snapshot before it. The last segment stays, because it has the record.
@@ -67,6 +67,16 @@ public final class Expiry {
             }
         }
         return cuts;
+    }
+
+    /* The snapshots that can take the place of the chain's last state, the oldest first. */
+    private List<BackupHeader> replacements(ChainFacts chain) {
+        return inventory.chains().stream()
+                .filter(later -> chain.isReplacedBy(later.number() == own.number()
+                        ? links.getOrDefault(chain.number(), Link.NONE)
+                        : lineage.link(chain.number(), later.end())))
+                .flatMap(later -> later.snapshots().stream())
+                .filter(snapshot -> snapshot.getRevision() >= chain.end().getRevision()).toList();
     }
 
     /** The period that the writer applies to {@code chain} now; 0 if it must leave that chain alone. */

@@ -14,9 +14,14 @@ import java.util.stream.Collectors;
 /**
  * Compares the history that the chains' records promise with the files that exist. Each writer records where all chains begin. Immutable.
  *
- * @param forgotten the chains that the operator has deleted on purpose
+ * @param forgotten the chains that the operator has deleted on purpose. One that has files again counts like any other
  */
 public record Promises(Inventory inventory, Set<Long> forgotten) {
+    public Promises {
+        forgotten = forgotten.stream().filter(chain -> inventory.chain(chain).isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     /** Where the history of each chain should begin, as far as that is recorded. Starts only move forward, so the latest one counts. */
     public List<BackupStart> starts() {
         Map<Long, BackupStart> starts = new TreeMap<>();
@@ -82,7 +87,6 @@ public record Promises(Inventory inventory, Set<Long> forgotten) {
         for (ChainFacts chain : inventory.chains()) {
             long cut = cuts.getOrDefault(chain.number(), 0L);
             chain.snapshots().stream().filter(one -> one.getNumber() >= cut)
-
                     .map(Promises::startAt)
                     .filter(start -> !isLostBefore(start, acceptedMillis)).findFirst()
                     .ifPresent(start -> starts.putIfAbsent(chain.number(), start));

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a continuous backup of one cluster. After each failure of the source, it proves again that the source continues its chain. */
@@ -165,7 +166,7 @@ public final class Backup {
         List<Chain> chains = job.files().chains();
         boolean isNewcomer = !hasListed;
         hasListed = true;
-        ChainEnd end = ChainEnd.find(chains, source, job, left);
+        ChainEnd end = ChainEnd.find(job.files().withoutForgotten(chains), source, job, left);
         if (isNewcomer && mayWriterCloseGap(end)) {
             job.history().stoodByAtStart(end.last().header());
             job.say("waiting: another \"backup run\" process is writing backup chain "
@@ -190,9 +191,11 @@ public final class Backup {
 
     private Segment.Link begin(ChainEnd end, List<Chain> chains) throws IOException {
         List<BackupHeader> ends = ReadableEnds.of(chains);
+        long highest = Stream
+                .concat(chains.stream().map(Chain::number), job.files().forgotten().stream())
+                .reduce(0L, Math::max);
         BackupHeader.Builder first = BackupHeader.newBuilder().setCluster(source.clusterId())
-                .setChain(job.chainAfter()
-                        .applyAsLong(chains.isEmpty() ? 0 : chains.getLast().number()))
+                .setChain(job.chainAfter().applyAsLong(highest))
                 .setUsersStamp(Observer.userReader(job, source).stamp()).addAllRuns(source.runs())
                 .setRecordedMillis(
                         ends.stream().mapToLong(BackupHeader::getRecordedMillis).max().orElse(0))

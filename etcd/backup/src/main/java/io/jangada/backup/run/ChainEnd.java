@@ -29,8 +29,9 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>A writer appends only to a chain with which the source shares a run, after a comparison. Otherwise it begins a new chain.
- * <li>Without a run, the new chain follows an older one only if that one's writer has recorded its stop, or is this process. The source
- * must also have that chain's identity, and the short comparison must find no difference.
+ * <li>Without a run, the new chain follows only the chain that this process has left. A new process follows a chain whose writer has
+ * recorded its stop. The source must also have that chain's identity, and the short comparison must find no difference.
+ * <li>If that comparison proves nothing, the source needs a higher term, as after each restart. The link then allows no deletion.
  * </ol>
  *
  * @param evidence completes the state's meaning; may be empty
@@ -54,10 +55,12 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
             if (source.hasRunSince(header(chain).getRunsList()) && !isReplaced(chain, candidates)) {
                 return duringRun(chain, chains.getLast().isOrphan(), source, job);
             }
+            Segment.Link last = chain.last().orElseThrow();
             Optional<String> doubt = doubtOfRestart(chain, source, left, runChain);
-            ChainEnd end = new ChainEnd(ChainState.RESTARTED, chain.last().orElseThrow(),
-                    doubt.orElse(""), doubt.isEmpty() ? Link.RESTART : Link.NONE);
-            if (doubt.isEmpty()) {
+            ChainEnd end = doubt.isPresent()
+                    ? new ChainEnd(ChainState.RESTARTED, last, doubt.get(), Link.NONE)
+                    : compared(last, source, runChain);
+            if (end.link() != Link.NONE) {
                 return end;
             }
             newest = newest.or(() -> Optional.of(end));
@@ -120,14 +123,27 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
         if (doubt.isPresent()) {
             return doubt.map(Doubt::text);
         }
-        if (!Lineage.shareRun(end, left)
-                && !(chain.hasIntactEnd() && ChainFacts.of(end).writer().getHasStopped())) {
-            return Optional.of("the chain's writer was killed, or still runs");
+        if (left.getChain() != 0) {
+            return Lineage.shareRun(end, left)
+                    ? Optional.empty()
+                    : Optional.of("this process was writing another chain");
         }
-        return switch (Tail.of(end).compareWith(source)) {
-            case EQUAL -> Optional.empty();
-            case DIFFERENT -> Optional.of(Doubt.OTHER_KEYS.text());
-            case UNKNOWN -> Optional.of(Doubt.COMPACTED.text()).filter(_ -> runChain != 0);
+        return chain.hasIntactEnd() && ChainFacts.of(end).writer().getHasStopped()
+                ? Optional.empty()
+                : Optional.of("the chain's writer was killed, or still runs");
+    }
+
+    private static ChainEnd compared(Segment.Link last, Side source, long runChain) {
+        return switch (Tail.of(last.header()).compareWith(source)) {
+            case EQUAL -> new ChainEnd(ChainState.RESTARTED, last, "", Link.RESTART);
+            case DIFFERENT ->
+                new ChainEnd(ChainState.RESTARTED, last, Doubt.OTHER_KEYS.text(), Link.NONE);
+            case UNKNOWN -> {
+                boolean hasRestarted = runChain == 0
+                        && source.freshStatus().getRaftTerm() > last.header().getSource().getTerm();
+                yield new ChainEnd(ChainState.RESTARTED, last, Doubt.COMPACTED.text(),
+                        hasRestarted ? Link.UNPROVEN : Link.NONE);
+            }
         };
     }
 
@@ -162,7 +178,8 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
     /** Records in the first header of a new chain why it begins, and which chains lead to it. */
     void describe(BackupHeader.Builder first, Lineage lineage) {
         BackupHeader end = last.header();
-        first.setDivergedChain(link == Link.NONE ? end.getChain() : end.getDivergedChain())
+        first.setDivergedChain(
+                link.compareTo(Link.RESTART) < 0 ? end.getChain() : end.getDivergedChain())
                 .setReason(state.meaning + (evidence.isEmpty() ? "" : ": " + evidence)
                         + (state == ChainState.NONE
                                 ? ""

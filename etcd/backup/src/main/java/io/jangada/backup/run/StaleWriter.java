@@ -4,12 +4,13 @@ package io.jangada.backup.run;
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.Chain;
 import io.jangada.backup.chain.FileName;
+import io.jangada.backup.retention.ChainFacts;
 import io.jangada.backup.run.Appender.Outcome;
 import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.Optional;
 
-/** Finds out whether another command has moved on from the segment {@code last}, although the next segment's name is free. */
+/** Finds out whether another command has moved on from the segment {@code last}, or has deleted its chain, although the next segment's name is free. */
 record StaleWriter(Job job, BackupHeader last) {
     /**
      * Why the writer must not append; empty if it may. Blocks, but a writer that is on time and has its source pays no request.
@@ -19,7 +20,7 @@ record StaleWriter(Job job, BackupHeader last) {
      */
     Optional<Outcome> obstacle(boolean isLateHeartbeat) {
         try {
-            if (isLateHeartbeat && hasSuccessor()) {
+            if ((isLateHeartbeat && hasSuccessor()) || isForgotten()) {
                 return Optional.of(Outcome.REPLACED);
             }
             return isOverdue() ? findPruning() : Optional.empty();
@@ -27,6 +28,12 @@ record StaleWriter(Job job, BackupHeader last) {
             job.failed("write to " + job.files().destination(), failed);
             return Optional.of(Outcome.FAILED);
         }
+    }
+
+    /* "backup forget" spares a chain whose writer is on time. */
+    private boolean isForgotten() throws IOException {
+        return (isOverdue() || ChainFacts.of(last).writer().getHasStopped())
+                && job.files().forgotten().contains(last.getChain());
     }
 
     private boolean isOverdue() {

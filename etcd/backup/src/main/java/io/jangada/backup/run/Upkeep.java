@@ -242,8 +242,12 @@ final class Upkeep implements AutoCloseable {
 
     /* A second command begins a chain if it starts just after a compaction. Its retention can also free the names of the next segments. */
     private boolean isOvertaken(BackupHeader last, Connection source) throws IOException {
-        List<Chain> chains = job.files()
-                .chainsAfter(Math.max(last.getChain(), source.checkedChain));
+        if (newest.getChain() != last.getChain()
+                && job.files().forgotten().contains(last.getChain())) {
+            return true; // "backup forget" has raced with this writer, or has another clock.
+        }
+        List<Chain> chains = job.files().withoutForgotten(
+                job.files().chainsAfter(Math.max(last.getChain(), source.checkedChain)));
         if (!chains.isEmpty() && chains.getLast().isOrphan()) {
             return true; // No intact segment shows its owner, and a restore would take it for the latest.
         }

@@ -73,8 +73,20 @@ class ChainChoiceTest {
         assertThat(backup.files.chains()).hasSize(2);
     }
 
+    @Test
+    void forgetSparesTheNewestChainUntilItsWriterRecordsAStop() throws IOException {
+        Writer silent = production.restart().begin();
+        Forgetting unforced = new Forgetting(backup.files, new Moments(Clock.systemUTC()), false);
+        assertThatThrownBy(() -> unforced.run(2)).hasMessageContaining("add --force");
+
+        silent.with(header -> header.getWriterBuilder().setNumber(2).setHasStopped(true))
+                .append(1, 0);
+
+        assertThat(unforced.run(2).number()).isEqualTo(2);
+    }
+
     private void forget(long chain) throws IOException {
-        var _ = new Forgetting(backup.files, new Moments(Clock.systemUTC())).run(chain);
+        var _ = new Forgetting(backup.files, new Moments(Clock.systemUTC()), true).run(chain);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rare stories that {@link RandomExpiryTest} does not tell. Production has run for 20 hours, and keeps 10. */
 class ChainExpiryTest {
@@ -75,6 +76,49 @@ class ChainExpiryTest {
 
         assertThat(dest.chains).containsExactly(second);
         assertThat(dest.losses()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNING", "RESTARTED"})
+    void replacedChainOfAnEarlierHistoryExpiresWhole(Source source) throws IOException {
+        ModelChain second = dest.beginAfter(first, source);
+        second.run(1);
+        ModelChain restored = dest.beginAfter(second, Source.RESTORED);
+
+        restored.run(9);
+        assertThat(dest.chains).contains(first);
+        restored.run(30);
+
+        assertThat(dest.chains).containsExactly(second, restored);
+        assertThat(dest.losses()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void chainStaysUnlessAnIntactSnapshotHasItsLastRevision(boolean isAhead) throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RUNNING);
+        second.run(1);
+        if (isAhead) {
+            first.end.setRevision(1);
+        } else {
+            dest.damaged.addAll(second.snapshots);
+        }
+
+        dest.beginAfter(second, Source.RESTORED).run(30);
+
+        assertThat(dest.chains).contains(first);
+    }
+
+    @Test
+    void unprovenRestartReplacesNoChainEvenByWayOfAnother() throws IOException {
+        ModelChain second = dest.beginAfter(first, Source.RESTARTED);
+        second.end.setDivergedChain(first.number());
+        second.run(1);
+        ModelChain third = dest.beginAfter(second, Source.RESTARTED);
+
+        third.run(30);
+
+        assertThat(dest.chains).containsExactly(first, third);
     }
 
     @Test
@@ -173,6 +217,15 @@ class ChainExpiryTest {
         dest.forgotten.add(first.number());
 
         assertThat(dest.losses()).isEmpty();
+    }
+
+    @Test
+    void forgottenChainThatHasFilesAgainCanLoseThem() {
+        dest.forgotten.add(first.number());
+
+        dest.delete(1, 18);
+
+        assertThat(dest.losses()).hasSize(1);
     }
 
     @Test

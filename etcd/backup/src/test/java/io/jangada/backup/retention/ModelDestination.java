@@ -118,6 +118,7 @@ final class ModelDestination {
             earlier.end.getWriterBuilder().setHasStopped(true);
         }
         BackupHeader.Builder first = BackupHeader.newBuilder().setChain(++lastNumber)
+                .setDivergedChain(earlier.end.getDivergedChain())
                 .setRecordedMillis(
                         chains.stream().mapToLong(chain -> chain.end.getRecordedMillis()).max()
                                 .orElseThrow());

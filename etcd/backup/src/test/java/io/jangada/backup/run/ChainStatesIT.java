@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.internal.BackupHeader;
 import io.jangada.backup.chain.FileName;
+import io.jangada.backup.chain.Lineage;
 import io.jangada.backup.destination.UnreadableFileException;
 import io.jangada.backup.identity.Doubt;
 import io.jangada.backup.restore.Moment;
@@ -16,9 +17,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brings about each {@link ChainState}. */
 class ChainStatesIT extends BackupScenario {
@@ -158,10 +161,107 @@ class ChainStatesIT extends BackupScenario {
             site.start(member);
         }
 
-        assertSecondChain(site.settle(member), ChainState.RESTARTED);
+        BackupHeader after = site.settle(member);
 
+        assertSecondChain(after, ChainState.RESTARTED);
+        assertThat(linkFromFirstChain(after)).isEqualTo(Lineage.Link.RESTART);
         assertThat(site.latest()).isEqualTo(source.state());
         assertThat(site.restore(timeOf(before), 0).state()).isEqualTo(earlier);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartThatNoComparisonProvesIsTheLatestButReplacesNothing(boolean isIdle)
+            throws IOException {
+        source.put("lock");
+        source.txn(List.of("lock"), List.of(), 0);
+        backUp();
+        if (!isIdle) {
+            source.put("a");
+        }
+        source.compact(source.state().revision());
+        source.restart();
+
+        assertThat(linkFromFirstChain(backUp())).isEqualTo(Lineage.Link.UNPROVEN);
+
+        assertThat(site.latest()).isEqualTo(source.state());
+    }
+
+    /* The lease grants let the Raft index catch up. */
+    @Test
+    void wipedEtcdThatHasCompactedIsNoRestart() throws IOException {
+        use(true);
+        source.put("order");
+        backUp();
+        member.empty();
+        source = new ModelledSource(member);
+        IntStream.range(1, 30).forEach(id -> source.grant(id, ModelledSource.TTL_SECONDS));
+        source.put("junk");
+        source.compact(source.put("junk").revision());
+
+        assertThat(backUp().getReason()).contains(Doubt.COMPACTED.text());
+
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+    }
+
+    /* The route gives the clone the same address, and its own run. */
+    @Test
+    void runningProcessFollowsItsOwnChainAndNotAStoppedClone() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("a");
+            backUp(route);
+            BackupHeader own = site.files.chain(1, 0).last().orElseThrow().header();
+            source.restart();
+            route.showRun(2);
+            assertThat(backUp(route).getChain()).isEqualTo(2);
+            source.restart();
+            route.showRun(3);
+
+            ChainEnd end = ChainEnd.find(site.files.chains(), route.side(), site.job(), own);
+
+            assertThat(end.last().header().getChain()).isOne();
+            assertThat(end.link()).isEqualTo(Lineage.Link.RESTART);
+        }
+    }
+
+    @Test
+    void newProcessDoesNotContinueAHalfForgottenChain() throws IOException {
+        backUp();
+        site.files.destination().create("forgotten/" + FileName.folder(1), out -> out.write(0));
+
+        assertThat(backUp().getChain()).isEqualTo(2);
+    }
+
+    @Test
+    void runningProcessLeavesAForgottenChain() throws IOException {
+        site.start(member);
+        site.settle(member);
+
+        site.files.forget(site.files.chain(1, 0));
+
+        site.await("a new chain", () -> {
+            source.put("a");
+            return site.linesWith("beginning chain 2") > 0;
+        });
+        assertThat(site.settle(member).getChain()).isEqualTo(2);
+    }
+
+    @Test
+    void overdueWriterAddsNothingToAForgottenChain() throws IOException {
+        backUp();
+        try (SteppedRecorder writer = new SteppedRecorder(site, member, BackupSite.NEVER)) {
+            assertThat(writer.round()).isEqualTo(Recorder.State.STORED);
+            site.clock.step(Duration.ofHours(1));
+            site.files.forget(site.files.chain(1, 0));
+            source.put("a");
+
+            assertThat(writer.round()).isEqualTo(Recorder.State.LOST);
+        }
+        assertThat(site.files.chains()).isEmpty();
+    }
+
+    private Lineage.Link linkFromFirstChain(BackupHeader later) throws IOException {
+        return Lineage.of(site.files.chains(), List.of()).link(1, later);
     }
 
     @Test

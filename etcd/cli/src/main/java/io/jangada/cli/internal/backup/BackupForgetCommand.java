@@ -24,6 +24,8 @@ final class BackupForgetCommand implements Callable<Integer> {
     private String dest = "";
     @Option(names = "--chain", paramLabel = "N", required = true, description = "The chain to delete; \"backup list\" shows the numbers.")
     private long chain;
+    @Option(names = "--force", description = "Delete the newest chain even if its \"backup run\" process has not recorded a stop.")
+    private boolean isForced;
     @Mixin
     private DestinationOptions options = new DestinationOptions();
 
@@ -36,7 +38,7 @@ final class BackupForgetCommand implements Callable<Integer> {
         try (Destination destination = options.open(dest)) {
             Chain deleted = new Forgetting(
                     new ChainFiles(destination, new Progress(StandardError::say)),
-                    Moments.local()).run(chain);
+                    Moments.local(), isForced).run(chain);
             System.out.println("deleted chain " + deleted.number() + ": " + deleted.files().size()
                     + " files, " + GoText.size(deleted.bytes()));
         }
