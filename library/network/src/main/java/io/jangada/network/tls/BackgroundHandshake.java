@@ -29,8 +29,12 @@ final class BackgroundHandshake extends SslHandler {
     /** A handler for {@code channel}, whose handshake runs on {@code threads}. A long handshake message needs one of {@code permits}. */
     static SslHandler of(SSLEngine engine, Channel channel, AtMost threads, Semaphore permits) {
         Steps steps = new Steps(channel, engine, threads);
-        SslHandler handler = new BackgroundHandshake(engine, steps, new LongMessages(permits));
-        handler.handshakeFuture().addListener(_ -> steps.end());
+        LongMessages longMessages = new LongMessages(permits);
+        SslHandler handler = new BackgroundHandshake(engine, steps, longMessages);
+        handler.handshakeFuture().addListener(_ -> {
+            longMessages.release();
+            steps.end();
+        });
         return handler;
     }
 
@@ -44,7 +48,7 @@ final class BackgroundHandshake extends SslHandler {
     public void channelRead(ChannelHandlerContext context, Object read) throws Exception {
         longMessages.arrived(read instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
         super.channelRead(context, read);
-        if (context.channel().isOpen() && !longMessages.mayContinue()) {
+        if (context.channel().isOpen() && !longMessages.mayContinue(actualReadableBytes())) {
             context.fireExceptionCaught(new SSLHandshakeException(LongMessages.CONNECTIONS_MAX
                     + " other connections are sending long certificate chains or handshake messages"));
             var _ = context.channel().close();

@@ -10,7 +10,7 @@ import java.util.concurrent.Semaphore;
  * stranger, and a program that accepts long certificate chains allows 256 KiB for it.
  *
  * <p>This handler follows a connection's TLS handler. No application data can arrive within a handshake message (RFC 8446, 5.1), so the
- * bytes since the last data show how much the JDK may hold. Belongs to the connection's loop.
+ * bytes that the JDK has consumed since the handshake or the last data show how much it may hold. Belongs to the connection's loop.
  */
 final class LongMessages extends ChannelInboundHandlerAdapter {
     static final int CONNECTIONS_MAX = 32;
@@ -31,9 +31,13 @@ final class LongMessages extends ChannelInboundHandlerAdapter {
         bytesSinceData += bytes;
     }
 
-    /** Whether the connection may stay open, after the TLS handler has read what has arrived. */
-    boolean mayContinue() {
-        if (bytesSinceData <= SHORT_BYTES_MAX) {
+    /**
+     * Whether the connection may stay open, after the TLS handler has read what it can.
+     *
+     * @param waitingBytes what the JDK has not consumed yet, such as a request behind a certificate that is being checked
+     */
+    boolean mayContinue(int waitingBytes) {
+        if (bytesSinceData - waitingBytes <= SHORT_BYTES_MAX) {
             return true;
         }
         hasPermit = hasPermit || permits.tryAcquire();
@@ -51,7 +55,8 @@ final class LongMessages extends ChannelInboundHandlerAdapter {
         release();
     }
 
-    private void release() {
+    /** Starts counting anew, because the JDK holds no message. */
+    void release() {
         bytesSinceData = 0;
         if (hasPermit) {
             hasPermit = false;

@@ -96,7 +96,7 @@ final class Handshakes {
     }
 
     /** A channel whose remote address is loopback. */
-    private static final class Remote extends EmbeddedChannel {
+    static final class Remote extends EmbeddedChannel {
         @Override
         protected @Nullable SocketAddress remoteAddress0() {
             return isActive() ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 1) : null;
