@@ -81,8 +81,9 @@ public final class WebPages {
 
     private static boolean isFromBrowserWithoutTls(HttpHeaders request) {
         String origin = origin(request);
-        if (origin == null) { // A page's GET of its own origin names none. Node.js sends both of these headers.
-            return request.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !request.contains(MODE);
+        if (origin == null) { // A page's GET of its own origin names none. Some HTTP libraries accept the language "*".
+            return !request.get(HttpHeaderNames.ACCEPT_LANGUAGE, "*").equals("*")
+                    && !request.contains(MODE);
         }
         // A page with TLS can leave it only by submitting a form, which has none of these headers.
         return !origin.startsWith("https://") || !(request.contains(SITE)

@@ -18,6 +18,7 @@ class WebPagesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             curl                           | a.test:2379    | Accept=*/*
+            a program for any language     | etcd:22379     | Accept-Language=*
             fetch of Node.js               | a.test:2379    | Accept-Language=* Sec-Fetch-Mode=cors
             websocket-client, and Netty    | 127.0.0.1:2379 | Origin=http://127.0.0.1:2379 Upgrade=websocket
             the same with IPv6             | [::1]:2379     | Origin=http://[::1]:2379 Upgrade=websocket
