@@ -1,22 +1,18 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.backup.destination.s3;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.google.common.collect.Iterables;
+import io.jangada.server.internal.text.CaBundle;
 import io.jangada.server.internal.text.FileErrors;
 import io.jangada.toolclient.output.CommandFailure;
-import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -25,10 +21,6 @@ import javax.net.ssl.X509TrustManager;
 
 /** Chooses the CAs for the store, and for the sources of credentials. */
 final class S3Trust {
-    /** The AWS CLI skips the keys in a bundle, but the JDK would refuse the file. */
-    private static final Pattern KEY = Pattern
-            .compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \\1-----\\R?");
-
     private S3Trust() {}
 
     /** Empty if the JDK's CAs apply. */
@@ -64,10 +56,7 @@ final class S3Trust {
 
     private static List<Certificate> read(S3Settings.Value file) {
         try (InputStream in = new FileInputStream(file.text())) {
-            byte[] withoutKeys = KEY.matcher(new String(in.readAllBytes(), ISO_8859_1))
-                    .replaceAll("").getBytes(ISO_8859_1);
-            List<Certificate> all = List.copyOf(CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(withoutKeys)));
+            List<Certificate> all = CaBundle.parse(in.readAllBytes());
             if (all.isEmpty()) {
                 throw file.refused("but that file is empty");
             }
