@@ -63,7 +63,7 @@ final class AuthCommands {
                     AuthDisableResponse.getDefaultInstance()));
         }
         if (request.getStandby().hasUsers()) {
-            return Optional.of(done(AuthState.of(request.getStandby().getUsers()),
+            return Optional.of(done(AuthState.of(KnownFields.of(request.getStandby().getUsers())),
                     EmptyResponse.getDefaultInstance()));
         }
         return ofUsers(state, request).or(() -> ofRoles(state, request));
@@ -152,7 +152,7 @@ final class AuthCommands {
             return refused(EtcdError.USER_EXISTS);
         }
         User.Builder user = User.newBuilder().setName(ByteString.copyFromUtf8(name))
-                .setOptions(request.getOptions());
+                .setOptions(KnownFields.of(request.getOptions()));
         return withPassword(user, request.getHashedPassword(), header)
                 .map(added -> done(state.withUser(name, added),
                         AuthUserAddResponse.getDefaultInstance()))
@@ -255,7 +255,7 @@ final class AuthCommands {
         if (!request.hasPerm()) {
             return refused(EtcdError.PERMISSION_NOT_GIVEN);
         }
-        Permission granted = request.getPerm();
+        Permission granted = KnownFields.of(request.getPerm());
         if (!isRange(granted.getKey(), granted.getRangeEnd())) {
             return refused(EtcdError.INVALID_AUTH_MANAGEMENT);
         }

@@ -14,7 +14,6 @@ import io.jangada.mvcc.CorruptStoreException;
 import io.jangada.mvcc.ReadView;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.error.EtcdError;
-import io.jangada.server.internal.sizes.EncodedMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -112,12 +111,12 @@ public final class AuthStore {
         }
         SortedMap<String, User> users = new TreeMap<>();
         for (ByteString one : view.metaByPrefix(USER).values()) {
-            User user = EncodedMessage.parse(User.getDefaultInstance(), one);
+            User user = KnownFields.parse(User.parser(), one);
             users.put(user.getName().toStringUtf8(), user);
         }
         SortedMap<String, Role> roles = new TreeMap<>();
         for (ByteString one : view.metaByPrefix(ROLE).values()) {
-            Role role = EncodedMessage.parse(Role.getDefaultInstance(), one);
+            Role role = KnownFields.parse(Role.parser(), one);
             roles.put(role.getName().toStringUtf8(), role);
         }
         return new AuthState(row.byteAt(1) != 0, row.substring(2).asReadOnlyByteBuffer().getLong(),

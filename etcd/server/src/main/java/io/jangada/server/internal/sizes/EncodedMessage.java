@@ -22,7 +22,7 @@ import java.io.IOException;
  * <ul>
  *   <li>The <i>elements</i> of repeated fields. This class counts them, and the caller decides whether it has the memory.
  *   <li>Unknown fields. A few are kept, and count as elements: a later release may add attributes that this one must store. If a message
- *       has more, or has a group, all are dropped. That depends only on the bytes, and changes no known field.
+ *       has more, or has a group, all are dropped. That depends only on the bytes, and changes no known field. See also {@link #scanRequest}.
  * </ul>
  */
 public final class EncodedMessage<T extends Message> {
@@ -37,13 +37,15 @@ public final class EncodedMessage<T extends Message> {
     private final T prototype;
     private final ByteString bytes;
     private final int depthMax;
+    private final boolean isRequest;
     private long elementCount;
     private long unknownCount;
 
-    private EncodedMessage(T prototype, ByteString bytes, int depthMax) {
+    private EncodedMessage(T prototype, ByteString bytes, int depthMax, boolean isRequest) {
         this.prototype = prototype;
         this.bytes = bytes;
         this.depthMax = depthMax;
+        this.isRequest = isRequest;
     }
 
     /**
@@ -54,14 +56,24 @@ public final class EncodedMessage<T extends Message> {
      */
     public static <T extends Message> EncodedMessage<T> scan(T prototype, ByteString bytes,
             int depthMax) throws InvalidProtocolBufferException {
-        return new EncodedMessage<>(prototype, bytes, depthMax)
+        return new EncodedMessage<>(prototype, bytes, depthMax, false)
                 .counted(prototype.getDescriptorForType());
     }
 
-    /** The same for a log entry. Asking its prototype for the descriptor would load the builders of all requests. */
+    /**
+     * Scans a client's request. One unknown field in a nested message drops them all: a member may keep such a part after the call, and
+     * 0.7.0 would store its unknown fields.
+     */
+    public static <T extends Message> EncodedMessage<T> scanRequest(T prototype, ByteString bytes,
+            int depthMax) throws InvalidProtocolBufferException {
+        return new EncodedMessage<>(prototype, bytes, depthMax, true)
+                .counted(prototype.getDescriptorForType());
+    }
+
+    /** Scans a log entry. Asking its prototype for the descriptor would load the builders of all requests. */
     public static EncodedMessage<InternalRaftRequest> scanEntry(ByteString bytes, int depthMax)
             throws InvalidProtocolBufferException {
-        return new EncodedMessage<>(InternalRaftRequest.getDefaultInstance(), bytes, depthMax)
+        return new EncodedMessage<>(InternalRaftRequest.getDefaultInstance(), bytes, depthMax, false)
                 .counted(InternalRaftRequest.getDescriptor());
     }
 
@@ -116,7 +128,7 @@ public final class EncodedMessage<T extends Message> {
                     && field.isPackable()) {
                 countPacked(in, field);
             } else {
-                skipUnknown(in, tag);
+                skipUnknown(in, tag, depth);
             }
         }
     }
@@ -145,9 +157,9 @@ public final class EncodedMessage<T extends Message> {
         in.popLimit(outer);
     }
 
-    private void skipUnknown(CodedInputStream in, int tag) throws IOException {
+    private void skipUnknown(CodedInputStream in, int tag, int depth) throws IOException {
         boolean isGroup = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP;
-        unknownCount += isGroup ? UNKNOWN_FIELDS_MAX + 1 : 1;
+        unknownCount += isGroup || (isRequest && depth > 0) ? UNKNOWN_FIELDS_MAX + 1 : 1;
         if (!in.skipField(tag)) {
             throw new IOException("a group ends that has not begun");
         }

@@ -14,6 +14,7 @@ import com.sun.management.ThreadMXBean;
 import io.grpc.MethodDescriptor;
 import io.jangada.api.election.ElectionGrpc;
 import io.jangada.api.etcd.AuthGrpc;
+import io.jangada.api.etcd.AuthUserAddRequest;
 import io.jangada.api.etcd.ClusterGrpc;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.KVGrpc;
@@ -106,6 +107,17 @@ class EncodedMessageTest {
         PutRequest type = PutRequest.getDefaultInstance();
         assertThat(EncodedMessage.parse(type, few).toByteString()).isEqualTo(few);
         assertThat(EncodedMessage.parse(type, few.concat(unknown))).isEqualTo(type);
+    }
+
+    @Test
+    void requestKeepsUnknownFieldsOnlyAtItsTop() throws IOException {
+        AuthUserAddRequest type = AuthUserAddRequest.getDefaultInstance();
+        ByteString atTop = ByteString.fromHex("1a020801" + "a00601");
+        ByteString inOptions = ByteString.fromHex("1a050801" + "a00601");
+        assertThat(EncodedMessage.scanRequest(type, atTop, 1).parse().toByteString())
+                .isEqualTo(atTop);
+        assertThat(EncodedMessage.scanRequest(type, inOptions, 1).parse().toByteString())
+                .isEqualTo(ByteString.fromHex("1a020801"));
     }
 
     @Test
