@@ -73,7 +73,8 @@ public final class EncodedMessage<T extends Message> {
     /** Scans a log entry. Asking its prototype for the descriptor would load the builders of all requests. */
     public static EncodedMessage<InternalRaftRequest> scanEntry(ByteString bytes, int depthMax)
             throws InvalidProtocolBufferException {
-        return new EncodedMessage<>(InternalRaftRequest.getDefaultInstance(), bytes, depthMax, false)
+        return new EncodedMessage<>(InternalRaftRequest.getDefaultInstance(), bytes, depthMax,
+                false)
                 .counted(InternalRaftRequest.getDescriptor());
     }
 

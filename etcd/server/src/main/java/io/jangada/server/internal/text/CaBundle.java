@@ -26,7 +26,8 @@ public final class CaBundle {
         for (String block : new String(bundle, ISO_8859_1).split("(?=-----BEGIN )", -1)) {
             try {
                 readable.addAll(factory
-                        .generateCertificates(new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
+                        .generateCertificates(
+                                new ByteArrayInputStream(block.getBytes(ISO_8859_1))));
             } catch (CertificateException unreadable) {
                 failures.add(unreadable);
             }

@@ -51,7 +51,8 @@ final class RequestParser {
 
     private static Message parse(ServedCall<?, ?> call, Message prototype, ByteString plain)
             throws InvalidProtocolBufferException, StatusException {
-        EncodedMessage<Message> request = EncodedMessage.scanRequest(prototype, plain, Applier.DEPTH_MAX);
+        EncodedMessage<Message> request = EncodedMessage.scanRequest(prototype, plain,
+                Applier.DEPTH_MAX);
         long bytes = request.elementsBytes();
         if (bytes == 0) {
             return request.parse();
