@@ -56,6 +56,7 @@ class OperatingPageIT {
     private static final String FORCING = "Forcing a new cluster";
     private static final String UPGRADING = "Upgrading a cluster";
     private static final String BACKUPS = "Single snapshots";
+    private static final String CHAINS = "Which chain a restore uses";
     private static final String RESTORING = "Restoring";
     private static final String FROM_ETCD = "Importing the data directories";
     private static final String BY_SNAPSHOT = "By a snapshot";
@@ -99,6 +100,28 @@ class OperatingPageIT {
     @AfterEach
     void stopMachines() {
         machines.forEach(Machine::close);
+    }
+
+    @Test
+    @Runs(CHAINS)
+    void unwantedChainIsForgotten(TestInfo test) throws IOException {
+        Path dest = Files.createDirectory(folder.resolve("backups"));
+        for (int number = 1; number <= 2; number++) {
+            machine(number).start("jangada server …");
+            machine(number).awaitLogged(READY);
+            machine(3).variable("ETCDCTL_ENDPOINTS", machine(number).endpoint()).start("jangada backup run " + dest);
+            machine(3).awaitLogged("saved a snapshot");
+            machine(3).stop();
+        }
+        Machine operator = machine(3).with("DEST", dest).with("N", 2);
+        String restore = "jangada backup restore DEST --to-file restored.db";
+        assertThat(operator.attempt(restore).output()).contains("Choose a chain with --chain");
+
+        assertThat(operator.run(command(CHAINS, "jangada backup forget"))).contains("deleted chain");
+
+        assertThat(operator.run(restore)).containsPattern("of chain \\d+001");
+        operator.run("jangada backup verify DEST");
+        assertAllRan(test);
     }
 
     @Test
