@@ -109,7 +109,8 @@ class OperatingPageIT {
         for (int number = 1; number <= 2; number++) {
             machine(number).start("jangada server …");
             machine(number).awaitLogged(READY);
-            machine(3).variable("ETCDCTL_ENDPOINTS", machine(number).endpoint()).start("jangada backup run " + dest);
+            machine(3).variable("ETCDCTL_ENDPOINTS", machine(number).endpoint())
+                    .start("jangada backup run " + dest);
             machine(3).awaitLogged("saved a snapshot");
             machine(3).stop();
         }
@@ -117,7 +118,8 @@ class OperatingPageIT {
         String restore = "jangada backup restore DEST --to-file restored.db";
         assertThat(operator.attempt(restore).output()).contains("Choose a chain with --chain");
 
-        assertThat(operator.run(command(CHAINS, "jangada backup forget"))).contains("deleted chain");
+        assertThat(operator.run(command(CHAINS, "jangada backup forget")))
+                .contains("deleted chain");
 
         assertThat(operator.run(restore)).containsPattern("of chain \\d+001");
         operator.run("jangada backup verify DEST");
