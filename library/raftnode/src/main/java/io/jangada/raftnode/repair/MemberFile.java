@@ -77,16 +77,17 @@ public final class MemberFile implements Losses {
      */
     public static boolean hasStoredLoss(Disk disk, Path path, WalIdentity identity, long group)
             throws IOException {
-        return readStored(disk, path, identity).losses.containsKey(group);
+        MemberRecord stored = readStored(disk, path, identity);
+        requireOwner(identity, stored, path);
+        return stored.losses.containsKey(group);
     }
 
+    /** The record at {@code path}, which may be another member's. */
     static MemberRecord readStored(Disk disk, Path path, WalIdentity identity) throws IOException {
         try {
-            var stored = new MemberRecord(
+            return new MemberRecord(
                     SlotFile.read(disk, path, MemberRecord.VERSION, MemberRecord.SLOT_BYTES)
                             .orElse(Bytes.EMPTY));
-            requireOwner(identity, stored, path);
-            return stored;
         } catch (MalformedFieldException _) { // A start begins with an empty record too.
             return MemberRecord.blank(identity);
         }

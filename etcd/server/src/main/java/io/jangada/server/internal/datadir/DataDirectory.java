@@ -175,7 +175,8 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    static StartException unusable(Path dataDir, IOException failed) {
+    /** The refusal to start after {@code failed} has happened in {@code dataDir}. */
+    public static StartException unusable(Path dataDir, IOException failed) {
         return new StartException("data directory " + dataDir + " cannot be used: "
                 + reason(failed, dataDir), failed);
     }

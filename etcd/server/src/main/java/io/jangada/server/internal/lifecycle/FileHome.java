@@ -80,7 +80,11 @@ final class FileHome implements MemberHome {
         inquiry = new PeerInquiry(peerKeys, TcpLimits.DEFAULTS, workers.peerRuntime());
         EtcdImport.run(config);
         DataDirectory.makeWalDirectory(config.walDir(), config.dataDir());
-        StateRepair.requireVolumesOfNewMember(config);
+        try {
+            StateRepair.requireVolumesOfNewMember(config);
+        } catch (IOException failed) {
+            throw DataDirectory.unusable(config.dataDir(), failed);
+        }
         data = DataDirectory.open(config.dataDir(), new FirstStart(config, inquiry));
     }
 
