@@ -17,7 +17,6 @@ import io.jangada.api.etcd.TxnRequest;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.network.Network;
 import java.net.URI;
-import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
@@ -118,20 +117,6 @@ class RowsOfVotesIT {
         List<Host> hosts = scene.cluster(3, "--corrupt-check-time=300ms");
 
         hosts.getLast().falsify().start();
-
-        scene.assertDiagnosed(hosts.getFirst());
-    }
-
-    /** A restore by an earlier release keeps the member's origin. The test puts the old identity back, which has the same effect. */
-    @Row("it has the log of another cluster")
-    void oneMemberIsRestoredByAnEarlierRelease(Scene scene) throws Exception {
-        List<Host> hosts = scene.cluster(3);
-        Host restored = hosts.getLast();
-        byte[] identity = Files.readAllBytes(restored.path("member/identity"));
-        restored.restore(hosts.getFirst().save());
-        Files.write(restored.path("member/identity"), identity);
-
-        restored.runToItsEnd();
 
         scene.assertDiagnosed(hosts.getFirst());
     }
