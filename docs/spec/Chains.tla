@@ -9,15 +9,14 @@ The guards. Without any one of them TLC finds a mixed chain, a wrong deletion, o
   name       A chain's name does not depend only on the names in the destination (FileName.nextChain).
   stop       Without a run, a chain follows another only if that one's writer has stopped, or begins the new chain. A process that has
              left a chain follows no other run's (ChainEnd).
-  compare    The source must also pass the short comparison with that chain (ChainEnd).
-  proof      If a compaction blinds the comparison, the link allows no deletion (Lineage).
+  compare    A comparison must prove that the source has that chain's end. A compaction can prevent that (ChainEnd).
   grown      Such a link ends if the older chain grows again (Lineage).
   period     A writer applies its own period only to chains with which it shares a run (Expiry).
   followers  Another chain also keeps the periods of the chains that follow it (Expiry).
   last       That chain keeps its last state, unless a later chain of its run or of its own writer has replaced it (Expiry).
 
 The model leaves out time: all history is older than the short period, and newer than the long one. It also leaves out the cluster's
-identity and term, which reject most blind comparisons (ChainEnd). A VM that is cloned with its memory keeps its run, and is left out too.
+identity. A VM that is cloned with its memory keeps its run, and is left out too.
 *)
 EXTENDS Integers, Sequences, FiniteSets
 
@@ -68,9 +67,6 @@ Follows(n, c) ==
     \/ c < n /\ chains[c].run = chains[n].run
     \/ \E link \in chains[n].links : link.chain = c /\ (Has("grown") => link.data = chains[c].data /\ ~link.grown)
 
-\* Whether no blind comparison lies between the two.
-Proves(n, c) == Follows(n, c) /\ \A link \in chains[n].links : link.chain = c => ~link.blind
-
 \* ChainEnd: w stores the present state of m, in an existing chain or a new one.
 Store(w, m, keep) ==
     LET source == machine[m]
@@ -78,16 +74,16 @@ Store(w, m, keep) ==
         own == {c \in Present : Fits(c) /\ (Has("run") => chains[c].run = source.run)}
         free == {c \in Present : Has("stop") => IF writer[w] = Off THEN chains[c].stopped ELSE chains[c].run = chains[writer[w].chain].run}
         equal == {c \in free : Has("compare") => Fits(c)}
-        Link(last, c) == [chain |-> c, data |-> chains[c].data, grown |-> FALSE, blind |-> last \notin equal \/ (c # last /\ ~Proves(last, c))]
+        Link(c) == [chain |-> c, data |-> chains[c].data, grown |-> FALSE]
         Grow(c, link) == IF link.chain = c THEN [link EXCEPT !.grown = TRUE] ELSE link
-        Begin == \E before \in {equal, free} :
+        Begin == \E before \in {equal, {}} :
             /\ Len(chains) < ChainsMax
             /\ chains' = Append(chains,
                 [name |-> IF Has("name") THEN Len(chains) + 1 ELSE Max({0} \cup {chains[c].name : c \in Present}) + 1,
                  place |-> "here", run |-> source.run, runs |-> {source.run}, data |-> source.data, keep |-> keep,
                  stopped |-> FALSE, harmed |-> FALSE,
                  links |-> IF before = {} THEN {}
-                           ELSE {Link(Max(before), c) : c \in {c \in Present : c = Max(before) \/ Follows(Max(before), c)}}])
+                           ELSE {Link(c) : c \in {c \in Present : c = Max(before) \/ Follows(Max(before), c)}}])
             /\ writer' = [writer EXCEPT ![w] = [at |-> m, keep |-> keep, chain |-> Len(chains) + 1]]
         Continue(c) ==
             /\ chains' = [n \in DOMAIN chains |->
@@ -114,7 +110,7 @@ Exit(w) ==
 Prune(w, c) ==
     LET n == writer[w].chain
         isOwn == c <= n /\ chains[c].run = chains[n].run
-        isReplaced == \E f \in Present : /\ IF Has("proof") THEN Proves(f, c) ELSE Follows(f, c)
+        isReplaced == \E f \in Present : /\ Follows(f, c)
                                          /\ IF chains[f].run = chains[c].run THEN Len(chains[c].data) <= Len(chains[f].data) ELSE ~chains[c].stopped
         isUnique == \A f \in Present \ {c} : ~IsPrefix(chains[c].data, chains[f].data)
         periods == IF isOwn \/ ~Has("period") THEN {writer[w].keep}
@@ -142,7 +138,7 @@ HasLatest ==
 NoChainMixesRuns == \A c \in DOMAIN chains : Cardinality(chains[c].runs) = 1
 NamesAreUnique == \A c, d \in DOMAIN chains : c # d => chains[c].name # chains[d].name
 NoDeletionHarms == \A c \in DOMAIN chains : ~chains[c].harmed
-LatestHasAllWrites == HasLatest => \A c \in Present : Proves(Max(Present), c) => IsPrefix(chains[c].data, chains[Max(Present)].data)
+LatestHasAllWrites == HasLatest => \A c \in Present : IsPrefix(chains[c].data, chains[Max(Present)].data)
 \* A writer that a newer chain of its own run has overtaken looks like a killed one, until its next heartbeat.
 LatestHidesNoLiveBackup ==
     HasLatest => \A w \in Writers :

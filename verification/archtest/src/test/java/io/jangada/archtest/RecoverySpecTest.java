@@ -481,7 +481,6 @@ class RecoverySpecTest {
             name;      ChainsMax = 2;                NamesAreUnique
             stop;      ChainsMax = 2;                LatestHidesNoLiveBackup
             compare;   ChainsMax = 2;                LatestHasAllWrites
-            proof;     EventsMax = 2;                NoDeletionHarms
             grown;     ChainsMax = 2;                LatestHidesNoLiveBackup
             period;    ChainsMax = 2;                NoDeletionHarms
             followers; EventsMax = 0, ChainsMax = 3; NoDeletionHarms

@@ -25,9 +25,7 @@ public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends)
     /** How a chain leads to a later one, the weakest first. */
     public enum Link {
         NONE,
-        /** A restart after which the comparison proved nothing. It allows no deletion. */
-        UNPROVEN,
-        /** A restart after which the source had the older chain's last events. */
+        /** A restart after which the source had the older chain's last events, or its last state. */
         RESTART,
         /** A member has kept running. */
         RUN
@@ -59,11 +57,9 @@ public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends)
                 && shareRun(ends.get(older), later))) {
             return Link.RUN;
         }
-        if (!ancestry.getSameSourceList().contains(older) || lastNumbers.getOrDefault(older,
-                0L) > ancestry.getLastSegmentsOrDefault(older, 0)) {
-            return Link.NONE;
-        }
-        return later.getDivergedChain() < older ? Link.RESTART : Link.UNPROVEN;
+        boolean hasGrown = lastNumbers.getOrDefault(older, 0L) > ancestry
+                .getLastSegmentsOrDefault(older, 0);
+        return ancestry.getSameSourceList().contains(older) && !hasGrown ? Link.RESTART : Link.NONE;
     }
 
     /** The chains that lead to {@code last}, also by way of other chains. A path is as strong as its weakest link. */

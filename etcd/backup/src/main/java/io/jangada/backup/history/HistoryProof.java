@@ -132,6 +132,15 @@ public final class HistoryProof {
                 : Optional.empty();
     }
 
+    /** Empty if the cluster has the last events of {@code chain}, or else its last state. Leaves the identity to the caller. */
+    public Optional<Doubt> doubtOfEnd(Chain chain) throws IOException {
+        return switch (Tail.of(chain.last().orElseThrow().header()).compareWith(cluster)) {
+            case EQUAL -> Optional.empty();
+            case DIFFERENT -> Optional.of(Doubt.OTHER_KEYS);
+            case UNKNOWN -> compare(chain);
+        };
+    }
+
     /** The short comparison with {@code last}, which reads nothing from DEST. Its result is unknown if only a full one can decide. */
     public Tail.Match compareTail(BackupHeader last) {
         Tail.Match match = Tail.of(last).compareWith(cluster);

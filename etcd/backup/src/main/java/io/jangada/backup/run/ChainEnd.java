@@ -16,7 +16,6 @@ import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Changes;
 import io.jangada.toolclient.reader.NeedsSnapshot;
 import io.jangada.toolclient.reader.Side;
-import io.jangada.toolclient.reader.Tail;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -30,8 +29,7 @@ import java.util.stream.Collectors;
  * <ol>
  * <li>A writer appends only to a chain with which the source shares a run, after a comparison. Otherwise it begins a new chain.
  * <li>Without a run, the new chain follows only the chain that this process has left. A new process follows a chain whose writer has
- * recorded its stop. The source must also have that chain's identity, and the short comparison must find no difference.
- * <li>If that comparison proves nothing, the source needs a higher term, as after each restart. The link then allows no deletion.
+ * recorded its stop. The source must also have that chain's identity, and a comparison must prove that it has the chain's end.
  * </ol>
  *
  * @param evidence completes the state's meaning; may be empty
@@ -57,9 +55,11 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
             }
             Segment.Link last = chain.last().orElseThrow();
             Optional<String> doubt = doubtOfRestart(chain, source, left, runChain);
-            ChainEnd end = doubt.isPresent()
-                    ? new ChainEnd(ChainState.RESTARTED, last, doubt.get(), Link.NONE)
-                    : compared(last, source, runChain);
+            if (doubt.isEmpty()) {
+                doubt = job.proof(source).doubtOfEnd(chain).map(Doubt::text);
+            }
+            ChainEnd end = new ChainEnd(ChainState.RESTARTED, last, doubt.orElse(""),
+                    doubt.isEmpty() ? Link.RESTART : Link.NONE);
             if (end.link() != Link.NONE) {
                 return end;
             }
@@ -133,20 +133,6 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
                 : Optional.of("the chain's writer was killed, or still runs");
     }
 
-    private static ChainEnd compared(Segment.Link last, Side source, long runChain) {
-        return switch (Tail.of(last.header()).compareWith(source)) {
-            case EQUAL -> new ChainEnd(ChainState.RESTARTED, last, "", Link.RESTART);
-            case DIFFERENT ->
-                new ChainEnd(ChainState.RESTARTED, last, Doubt.OTHER_KEYS.text(), Link.NONE);
-            case UNKNOWN -> {
-                boolean hasRestarted = runChain == 0
-                        && source.freshStatus().getRaftTerm() > last.header().getSource().getTerm();
-                yield new ChainEnd(ChainState.RESTARTED, last, Doubt.COMPACTED.text(),
-                        hasRestarted ? Link.UNPROVEN : Link.NONE);
-            }
-        };
-    }
-
     /* The operator can grant a missing permission, and the old chain then continues. */
     private static void requireNoDenial(List<Chain> chains) throws IOException {
         for (Chain chain : chains) {
@@ -179,7 +165,7 @@ record ChainEnd(ChainState state, Segment.Link last, String evidence, Link link)
     void describe(BackupHeader.Builder first, Lineage lineage) {
         BackupHeader end = last.header();
         first.setDivergedChain(
-                link.compareTo(Link.RESTART) < 0 ? end.getChain() : end.getDivergedChain())
+                link == Link.NONE ? end.getChain() : end.getDivergedChain())
                 .setReason(state.meaning + (evidence.isEmpty() ? "" : ": " + evidence)
                         + (state == ChainState.NONE
                                 ? ""

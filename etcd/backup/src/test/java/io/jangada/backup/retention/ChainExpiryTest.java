@@ -110,18 +110,6 @@ class ChainExpiryTest {
     }
 
     @Test
-    void unprovenRestartReplacesNoChainEvenByWayOfAnother() throws IOException {
-        ModelChain second = dest.beginAfter(first, Source.RESTARTED);
-        second.end.setDivergedChain(first.number());
-        second.run(1);
-        ModelChain third = dest.beginAfter(second, Source.RESTARTED);
-
-        third.run(30);
-
-        assertThat(dest.chains).containsExactly(first, third);
-    }
-
-    @Test
     void copyOfTheDisksLeavesAChainThatHasGrown() throws IOException {
         ModelChain copy = dest.beginAfter(first, Source.RESTARTED);
         first.run(1);

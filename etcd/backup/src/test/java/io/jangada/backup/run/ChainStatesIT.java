@@ -171,7 +171,7 @@ class ChainStatesIT extends BackupScenario {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void restartThatNoComparisonProvesIsTheLatestButReplacesNothing(boolean isIdle)
+    void restartAfterACompactionIsLinkedOnlyIfTheLastStateIsStillThere(boolean isIdle)
             throws IOException {
         source.put("lock");
         source.txn(List.of("lock"), List.of(), 0);
@@ -182,9 +182,15 @@ class ChainStatesIT extends BackupScenario {
         source.compact(source.state().revision());
         source.restart();
 
-        assertThat(linkFromFirstChain(backUp())).isEqualTo(Lineage.Link.UNPROVEN);
+        Lineage.Link link = linkFromFirstChain(backUp());
 
-        assertThat(site.latest()).isEqualTo(source.state());
+        if (isIdle) {
+            assertThat(link).isEqualTo(Lineage.Link.RESTART);
+            assertThat(site.latest()).isEqualTo(source.state());
+        } else {
+            assertThat(link).isEqualTo(Lineage.Link.NONE);
+            assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+        }
     }
 
     /* The lease grants let the Raft index catch up. */
