@@ -51,7 +51,7 @@ final class Relay implements AutoCloseable {
     private long authRevision;
 
     /** Null until the first round. */
-    private @Nullable Set<Long> lockless;
+    private @Nullable Set<Long> ofEvents;
 
     private @Nullable SourceLeases earlier;
     /** The leases that the target lacked at the {@link #earlier} reading. */
@@ -194,12 +194,12 @@ final class Relay implements AutoCloseable {
     /* Takes one round, with its pause. */
     private boolean hasHolders(Renewals running) {
         voters.update();
-        if (lockless == null) {
-            lockless = LocklessLeases.of(move.source());
+        if (ofEvents == null) {
+            ofEvents = EventLeases.of(move.source());
         }
         SourceLeases all = SourceLeases.read(move.source());
         running.choose(all.ids());
-        SourceLeases locks = all.without(lockless);
+        SourceLeases locks = all.without(ofEvents);
         reportLostLeases(locks);
         heardNanos = System.nanoTime();
         longestTtl = locks.longestTtl();

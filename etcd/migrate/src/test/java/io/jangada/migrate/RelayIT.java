@@ -57,8 +57,7 @@ class RelayIT extends TwoClusters {
     }
 
     @Test
-    void leasesWithoutKeysOrWithEventsDoNotDelayTheExit() {
-        grant(etcd, HELD, HOUR);
+    void leasesOfEventsDoNotDelayTheExit() {
         grant(etcd, OF_EVENTS, HOUR);
         put(EVENT_KEY, "k8s\0", OF_EVENTS);
         follow(etcd);
@@ -66,10 +65,20 @@ class RelayIT extends TwoClusters {
         assertThat(waitingSwitch().start().succeeds()).doesNotContain("repoint now");
     }
 
+    /** Its client may go on renewing it on the source, and take a lock with it on the target. */
+    @Test
+    void switchWaitsForALeaseWithoutKeys() {
+        grant(etcd, HELD, HOUR);
+
+        MoveCommand change = switchAndWait();
+
+        await(change, () -> change.says("run out on the source: 0000000000000007"));
+    }
+
     @Test
     void switchWaitsForEachLongLeaseThatMayHoldALockUnlessToldNotTo() {
         grant(etcd, ABANDONED, 2 * HOUR);
-        put(EVENT_KEY + "-lookalike", "", ABANDONED);
+        put(EVENT_KEY + "-lookalike", "k8s-worker-1", ABANDONED);
         grant(etcd, HELD, HOUR);
         put(EVENT_KEY, "k8s\0", HELD);
         put("lock", "", HELD);

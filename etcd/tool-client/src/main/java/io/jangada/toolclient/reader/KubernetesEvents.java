@@ -3,11 +3,15 @@ package io.jangada.toolclient.reader;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.mvcc.KeyValue;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** Recognizes the Events of Kubernetes. Their leases only make them expire, and nobody renews those leases. Stateless. */
 public final class KubernetesEvents {
     private static final Pattern KEY = Pattern.compile(".*/events/[^/]+/[^/]+");
+    /** How the API server begins a value: in protobuf, encrypted, or in JSON. */
+    private static final List<String> PREFIXES = List.of("k8s\0", "k8s:enc:",
+            "{\"kind\":\"Event\"");
 
     private KubernetesEvents() {}
 
@@ -16,10 +20,9 @@ public final class KubernetesEvents {
         return KEY.matcher(key.toStringUtf8()).matches();
     }
 
-    /** Whether {@code stored} is an Event. Protobuf and encrypted values both begin with "k8s". */
+    /** Whether {@code stored} is an Event. */
     public static boolean isEvent(KeyValue stored) {
-        ByteString value = stored.getValue();
-        return isKey(stored.getKey()) && (value.startsWith(ByteString.copyFromUtf8("k8s"))
-                || value.startsWith(ByteString.copyFromUtf8("{\"kind\":\"Event\"")));
+        return isKey(stored.getKey()) && PREFIXES.stream().map(ByteString::copyFromUtf8)
+                .anyMatch(stored.getValue()::startsWith);
     }
 }

@@ -14,9 +14,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the leases that hold no lock: those without keys, and those of Kubernetes' Events. Stateless. */
-final class LocklessLeases {
-    private LocklessLeases() {}
+/** Finds the leases of Kubernetes' Events. Any other lease may hold a lock, or soon will, even if it has no keys. Stateless. */
+final class EventLeases {
+    private EventLeases() {}
 
     /** Their IDs. The result holds as long as {@code source} is fenced. */
     static Set<Long> of(Side source) {
@@ -26,7 +26,7 @@ final class LocklessLeases {
                         LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build()),
                 answer -> {
                     LeaseTimeToLiveResponse lease = Calls.await(answer);
-                    if (lease.getKeysCount() == 0 || areEvents(source, lease.getKeysList())) {
+                    if (lease.getKeysCount() > 0 && areEvents(source, lease.getKeysList())) {
                         ids.add(lease.getID());
                     }
                 });
