@@ -8,6 +8,7 @@ import com.google.common.net.HostAndPort;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.StatusRequest;
+import io.jangada.harness.Polling;
 import io.jangada.toolclient.fixture.OneMember;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,6 +74,9 @@ class TunnelTest {
                     .range(RangeRequest.getDefaultInstance()))
                     .isInstanceOf(StatusRuntimeException.class);
 
+            // The call can fail before the channel shows its state.
+            Polling.until(() -> "the failed connection", Polling.PATIENCE,
+                    () -> !client.unreachable().isEmpty());
             assertThat(client.unreachable()).singleElement().asString()
                     .contains("through HTTPS_PROXY", "407").doesNotContain("wrong");
             assertThat(client.get("member.test:3", "/version")).isEmpty();

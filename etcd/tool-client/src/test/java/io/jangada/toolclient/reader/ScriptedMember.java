@@ -24,6 +24,7 @@ import io.jangada.api.etcd.WatchGrpc;
 import io.jangada.api.etcd.WatchRequest;
 import io.jangada.api.etcd.WatchResponse;
 import io.jangada.api.mvcc.KeyValue;
+import io.jangada.harness.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -125,5 +126,8 @@ final class ScriptedMember implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+        // A call that arrives during the shutdown would be cancelled instead of refused.
+        Polling.until(() -> "the end of the scripted member", Polling.PATIENCE,
+                server::isTerminated);
     }
 }
