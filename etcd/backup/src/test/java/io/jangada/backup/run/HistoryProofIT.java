@@ -53,12 +53,23 @@ class HistoryProofIT extends BackupScenario {
         source.put("a");
         backUp();
         source.restart();
+        backUp();
+
         member.compact(source.put("a").revision());
-        assertThat(doubt(member.side())).contains(Doubt.COMPACTED);
+
+        assertThat(doubt(member.side())).isEmpty();
+    }
+
+    @Test
+    void chainThatBeginsAfterTheCompactionVouchesForNothing() throws IOException {
+        source.put("a");
+        backUp();
+        source.restart();
+        member.compact(source.put("a").revision());
 
         backUp();
 
-        assertThat(doubt(member.side())).isEmpty();
+        assertThat(doubt(member.side())).contains(Doubt.COMPACTED);
     }
 
     @ParameterizedTest
