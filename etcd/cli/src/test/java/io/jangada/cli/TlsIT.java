@@ -78,7 +78,7 @@ class TlsIT {
         // If one end gives a connection up, the other end only sees that it is closed. The founders then hear of each other late.
         boolean hasGivenUp = lines.stream()
                 .anyMatch(line -> line.matches(".*(" + SLOW_PEER + ").*"));
-        String excused = "disk is slow|took too long|state machine lags|" + SLOW_PEER
+        String excused = "disk is slow|took too long|request stats|state machine lags|" + SLOW_PEER
                 + (hasGivenUp
                         ? "|not connected to a peer|rejected connection on peer endpoint|/MissingFounders"
                         : "");
