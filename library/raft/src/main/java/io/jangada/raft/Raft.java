@@ -40,6 +40,8 @@ final class Raft {
     private final List<ReadState> readStates = new ArrayList<>(0);
     private final List<DroppedRead> droppedReads = new ArrayList<>();
     private long term;
+    /** The terms that an election from the present term leaves out. */
+    private int skippedTerms;
     private long vote;
     private long leader;
     private boolean abstains;
@@ -231,7 +233,7 @@ final class Raft {
         Invariant.check(roleName() != RoleName.LEADER,
                 "member %s tried to start an election while it was the leader of term %s", id(),
                 term);
-        reset(term + 1);
+        reset(term + 1 + skippedTerms);
         vote = id();
         role = new Candidate(this, VoteKind.VOTE);
         tracer().becameCandidate(term);
@@ -269,6 +271,7 @@ final class Raft {
         }
         if (term != newTerm) {
             term = newTerm;
+            skippedTerms = 0;
             vote = 0;
             shownIndex = 0;
         }
@@ -276,6 +279,10 @@ final class Raft {
         election.drawTimeout();
         tracker.resetVotes();
         tracker.resetProgress(log.lastIndex(), id());
+    }
+
+    void skipTerms(int count) {
+        skippedTerms = count;
     }
 
     /** Whether this member gives no votes, not even to itself. */

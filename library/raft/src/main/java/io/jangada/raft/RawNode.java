@@ -244,6 +244,19 @@ public final class RawNode {
         raft.step(new LocalEvent.Campaign());
     }
 
+    /**
+     * Lets this member's next election leave out {@code count} terms, unless its term changes first. That is safe, because the other
+     * members cannot tell it from that many elections whose messages were lost.
+     *
+     * @throws IllegalArgumentException if {@code count} is negative
+     */
+    public void skipTerms(int count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("count is " + count + ", must be at least 0");
+        }
+        raft.skipTerms(count);
+    }
+
     /** Forgets the leader, so that this member can vote before the election timeout has passed. */
     public void forgetLeader() {
         raft.step(new LocalEvent.ForgetLeader());

@@ -205,6 +205,11 @@ public final class RunningNode<R> {
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
         core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
+        boolean hasOwnStorage = guarded.isPersistent() && working == null;
+        if (hasOwnStorage && host.settings.stateDirectories().isEmpty()
+                && !Generations.isPastStart(end)) {
+            core.skipTerms(LogMatching.termsToSkip(random));
+        }
         var health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership())
                         && !reported().otherHistories().includes(peer));
@@ -234,7 +239,6 @@ public final class RunningNode<R> {
                 guarded.isPersistent(), applier, peers, agreement, bindings, keepsData);
         var oldData = new OldData(host.snapshots, host.writer.stored(id), host.settings.identity(),
                 host.settings.wal(), working, group::isStopped);
-        boolean hasOwnStorage = guarded.isPersistent() && working == null;
         boolean hasUnusedState = check.hasUnusedState();
         firstStates = firstChecksum.stream()
                 .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();

@@ -4,10 +4,22 @@ package io.jangada.raftnode.protocol.internal;
 import io.jangada.raft.model.EntryId;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
+import java.util.random.RandomGenerator;
 
 /** Uses terms to check that a stored log continues its mark and its state (Raft thesis 3.5). The methods block, and change nothing. */
 public final class LogMatching {
+    /** Far below the 2^20 terms that a {@link HistoryId} tells apart. */
+    private static final int SKIPPED_TERMS_MAX = 250_000;
+
     private LogMatching() {}
+
+    /**
+     * Draws the number of terms that a group's first election leaves out. An application's own database has neither a marker nor a history
+     * ID, so only the term of its position can show that it belongs to another history (ADR 43).
+     */
+    public static int termsToSkip(RandomGenerator random) {
+        return random.nextInt(1, SKIPPED_TERMS_MAX);
+    }
 
     /**
      * The last index of {@code log} that counts. Terms never decrease along a log. So entries that begin with an earlier term than the
