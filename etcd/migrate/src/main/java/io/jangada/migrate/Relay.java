@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Keeps the locks of the clients that are still on an etcd source after a switch. A fenced etcd acknowledges renewals, so these clients
  * believe that they hold their locks.
  *
- * <p>A thread renews each lease at the target until the lease has run out at the source. That thread needs no call to the source. So a slow
- * or silent source only delays the release of a lock. Meanwhile the command's thread reads the source, and guards its fence.
+ * <p>One thread for each member of the target renews each lease, until the lease has run out at the source. These threads call neither the
+ * source nor each other's members. So a silent source only delays the release of a lock, and a silent member of the target ends none.
+ * Meanwhile the command's thread reads the source, and guards its fence.
  *
- * <p>Nothing shows that a client has left for good. So the relay ends only once each lease that may hold a lock has run out at the source,
- * or all voters of the source are down.
+ * <p>Nothing shows that a client has left for good, or that a source is down for its clients too. So the relay succeeds only once each lease
+ * that may hold a lock has run out at the source.
  */
 final class Relay implements AutoCloseable {
     private static final Duration PAUSE_MIN = Duration.ofMillis(500);
@@ -39,12 +39,11 @@ final class Relay implements AutoCloseable {
     private final LeaseWait leaseWait;
     private final Duration patience;
     private final Retries retries;
-    private final SourceVoters voters;
     private final Set<String> problems = new LinkedHashSet<>();
 
-    /* Null until the relay begins. */
-    private @Nullable Renewals renewals;
-    private @Nullable Thread renewer;
+    /* Empty until the relay begins. */
+    private List<Renewals> renewals = List.of();
+    private List<Thread> renewers = List.of();
 
     /* Of the fenced source. */
     private long revision;
@@ -58,17 +57,14 @@ final class Relay implements AutoCloseable {
     private Set<Long> missing = Set.of();
     private boolean hasAnnounced;
 
-    /* When the source last responded, and the longest TTL of a lock at that time. */
+    /** When the source last responded. */
     private long heardNanos;
-    private Duration longestTtl;
 
     Relay(Move move, LeaseWait leaseWait, Duration patience) {
         this.move = move;
         this.leaseWait = leaseWait;
         this.patience = patience;
         retries = new Retries(move.progress()::say);
-        voters = new SourceVoters(move.source());
-        longestTtl = patience;
     }
 
     /** Begins to renew once a switch has opened the target. Call it before a proof, which can outlast a short TTL. Returns {@code look}. */
@@ -79,13 +75,15 @@ final class Relay implements AutoCloseable {
         }
         if (look.target().isOpen()
                 && (look.source().isFenced() || look.state() == State.REOPENED)) {
-            if (renewals == null) {
-                renewals = Renewals.of(move.target().fork(), LeaseReader.ids(move.source()));
-                renewer = Thread.ofPlatform().daemon().name("renewals").start(renewals);
+            if (renewals.isEmpty()) {
+                Set<Long> ids = LeaseReader.ids(move.source());
+                renewals = move.target().forkAtEachMember().stream()
+                        .map(member -> Renewals.of(member, ids)).toList();
+                renewers = renewals.stream()
+                        .map(Thread.ofPlatform().daemon().name("renewals")::start).toList();
             }
             revision = look.source().revision();
             authRevision = UserReader.revision(move.source());
-            voters.update();
         }
         return look;
     }
@@ -96,15 +94,14 @@ final class Relay implements AutoCloseable {
      * @throws CommandFailure at the end, if the source has changed, or a lock may have had two holders
      */
     void run() {
-        Renewals running = renewals;
-        if (running == null) {
+        if (renewals.isEmpty()) {
             return; // A Jangada source refuses renewals by itself.
         }
         heardNanos = System.nanoTime();
-        if (retries.get(Retries.FOR_EVER, () -> relay(running))) {
-            retries.run(patience, () -> { // The source's last renewal may be later than the thread's.
+        if (retries.get(Retries.FOR_EVER, this::relay)) {
+            retries.run(patience, () -> { // The source's last renewal may be later than ours.
                 move.target().connect();
-                running.renewChosenAt(move.target());
+                renewals.getFirst().renewChosenAt(move.target());
             });
         }
         if (!problems.isEmpty()) {
@@ -114,14 +111,14 @@ final class Relay implements AutoCloseable {
     }
 
     /* Returns whether the leases need a last renewal. */
-    private boolean relay(Renewals running) {
+    private boolean relay() {
         try {
             Look look = Look.connect(move);
             if (look.ofSource().isEmpty() || look.ofTarget().isEmpty()) {
                 throw Calls.notYet(look.evidence());
             }
             while (guardsSource()) {
-                if (!hasHolders(running)) {
+                if (!hasHolders()) {
                     return true;
                 }
                 retries.progressed();
@@ -134,34 +131,14 @@ final class Relay implements AutoCloseable {
             }
             return false;
         } catch (StatusRuntimeException failed) {
-            if (!givesUp(failed)) {
+            if (System.nanoTime() - heardNanos < patience.toNanos()) {
                 throw failed;
             }
-            return true;
-        }
-    }
-
-    /* A source that restarts has its leases again. After a whole TTL without a renewal, their holders know that they have lost them. */
-    private boolean givesUp(StatusRuntimeException failed) {
-        Duration silence = Duration.ofNanos(System.nanoTime() - heardNanos);
-        if (silence.compareTo(restartMax()) >= 0 && voters.areAllDown()) {
-            move.progress().say(
-                    "the source has stopped. If it starts again while clients point at it, run this command again.");
-            return true;
-        }
-        if (silence.compareTo(patience) >= 0) {
             report("this command can no longer keep the locks of clients on the source ("
                     + Calls.text(failed)
-                    + "): stop all members of the source, or run this command again"
-                    + (voters.hasSeenAll() ? "" : " with all of them in --endpoints"));
+                    + "): keep all members of the source stopped, or run this command again");
             return true;
         }
-        return false;
-    }
-
-    private Duration restartMax() {
-        return Collections
-                .min(List.of(patience, Collections.max(List.of(longestTtl, Switch.SILENCE_MIN))));
     }
 
     /* Returns false if another command has taken over. A rollback adds its mark, which is a role, before it removes the fence. */
@@ -192,17 +169,15 @@ final class Relay implements AutoCloseable {
     }
 
     /* Takes one round, with its pause. */
-    private boolean hasHolders(Renewals running) {
-        voters.update();
+    private boolean hasHolders() {
         if (ofEvents == null) {
             ofEvents = EventLeases.of(move.source());
         }
         SourceLeases all = SourceLeases.read(move.source());
-        running.choose(all.ids());
+        renewals.forEach(one -> one.choose(all.ids()));
         SourceLeases locks = all.without(ofEvents);
         reportLostLeases(locks);
         heardNanos = System.nanoTime();
-        longestTtl = locks.longestTtl();
         if (locks.ids().isEmpty()) {
             move.progress().say("no client can hold a lock on the source any more.");
             return false;
@@ -214,23 +189,15 @@ final class Relay implements AutoCloseable {
         }
         if (!hasAnnounced) {
             hasAnnounced = true;
-            announce();
+            move.progress()
+                    .say("repoint now: clients may still renew leases on the source. This command"
+                            + " keeps these leases alive on the target until they have run out on the source."
+                            + " Keep the source running until then.");
         }
         move.progress().sometimes(
                 () -> "waiting for these leases to run out on the source: " + locks.words());
         pause(Duration.ofNanos(heardNanos - all.begunNanos()));
         return true;
-    }
-
-    private void announce() {
-        move.progress()
-                .say("repoint now: clients may still renew leases on the source. This command"
-                        + " keeps these leases alive on the target until they have run out on the source.");
-        move.progress().say(voters.hasSeenAll()
-                ? "To end the wait sooner, stop all members of the source. This command then exits within "
-                        + GoText.duration(restartMax().toNanos()) + "."
-                : "warning: not all voters of the source respond at --endpoints, so this command"
-                        + " will fail if the source stops before its leases have run out.");
     }
 
     /* A lease that only the source has is no fault by itself: its client may have moved, and revoked it. */
@@ -266,6 +233,6 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() {
-        Optional.ofNullable(renewer).ifPresent(Thread::interrupt);
+        renewers.forEach(Thread::interrupt);
     }
 }

@@ -42,7 +42,7 @@ final class Renewals implements Runnable {
         this.side = side;
     }
 
-    /** Renews only the leases {@code ids}. The side must be connected. */
+    /** Renews only the leases {@code ids}, and only at the member to which {@code side} is connected. */
     static Renewals of(Side side, Set<Long> ids) {
         Renewals renewals = new Renewals(side);
         renewals.choose(ids);
@@ -106,8 +106,10 @@ final class Renewals implements Runnable {
         boolean isConnected = chosen != null;
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                if (!isConnected) {
+                if (!isConnected && chosen == null) {
                     side.connect();
+                } else if (!isConnected) {
+                    side.reconnectToMember();
                 }
                 renewDue();
                 isConnected = true;

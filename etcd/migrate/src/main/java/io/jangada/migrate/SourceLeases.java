@@ -78,9 +78,4 @@ record SourceLeases(Map<Long, LeaseTimeToLiveResponse> byId, long begunNanos, lo
         return now != null && then != null && term != 0 && term == earlier.term && now.getTTL() > 0
                 && now.getTTL() + passedSeconds > then.getTTL();
     }
-
-    Duration longestTtl() {
-        return Duration.ofSeconds(byId.values().stream()
-                .mapToLong(LeaseTimeToLiveResponse::getGrantedTTL).max().orElse(0));
-    }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** The forms of {@code migrate switch}. Each looks, does what the {@link State} says, and looks again before it reports. */
 public final class Switch {
     /** A source must be silent for longer than an election before it counts as lost. */
-    static final Duration SILENCE_MIN = Duration.ofSeconds(5);
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(5);
 
     private static final Pattern TLS_FAILURE = Pattern
             .compile("SSL|TLS|PKIX|certificate|subject alternative|handshake");

@@ -87,7 +87,7 @@ class RelayIT extends TwoClusters {
 
         await(change, () -> change.says("run out on the source: 0000000000000008 (within ")
                 && change.says("), 0000000000000007 (within "));
-        assertThat(change.says("stop all members of the source")).isTrue();
+        assertThat(change.says("Keep the source running")).isTrue();
         change.close();
         assertThat(run("switch", etcd).succeeds()).contains("two holders", "0000000000000007");
     }
@@ -118,7 +118,7 @@ class RelayIT extends TwoClusters {
     }
 
     @Test
-    void repeatedSwitchOutlastsARestartOfTheSourceAndEndsWhenTheSourceStops() throws IOException {
+    void repeatedSwitchOutlastsARestartOfTheSourceAndFailsWithoutIt() throws IOException {
         lock(HELD, HOUR);
         switchAndWait().close();
         MoveCommand again = waitingSwitch().start();
@@ -132,8 +132,8 @@ class RelayIT extends TwoClusters {
         again.close();
 
         MoveCommand brief = waitingSwitch().waiting(Duration.ofSeconds(6)).start();
-        etcd.stop();
-        assertThat(brief.succeeds()).contains("the source has stopped");
+        etcd.stop(); // The command cannot tell this from the end of a port forward.
+        assertThat(brief.fails()).contains("can no longer keep the locks");
     }
 
     @Test

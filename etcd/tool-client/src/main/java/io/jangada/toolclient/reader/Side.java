@@ -101,6 +101,17 @@ public final class Side {
         return fork;
     }
 
+    /** One {@link #fork} for each member that answered at the last connection. */
+    public List<Side> forkAtEachMember() {
+        return members.stream().map(this::forkAt).toList();
+    }
+
+    private Side forkAt(Login login) {
+        Side there = fork();
+        there.member = login;
+        return there;
+    }
+
     public Side with(EtcdClient other) {
         return new Side(name, other, nanos);
     }
@@ -206,9 +217,7 @@ public final class Side {
     }
 
     private Optional<Long> runAt(Login login) {
-        Side there = fork();
-        there.member = login;
-        return there.run();
+        return forkAt(login).run();
     }
 
     /** The lines about the voters that this object ignores, because they follow another leader. */
@@ -238,8 +247,17 @@ public final class Side {
 
     /** Gets a new token on the same connection. */
     public void logIn() {
-        member = Login
-                .at(name, client, member().endpoint(), member().connection(), nanos.getAsLong())
+        logIn(member().connection());
+    }
+
+    /** Replaces only the connection to the present member. For calls that would do no harm to a restored cluster. */
+    public void reconnectToMember() {
+        client.connectAgain();
+        logIn(new OneConnection());
+    }
+
+    private void logIn(OneConnection connection) {
+        member = Login.at(name, client, member().endpoint(), connection, nanos.getAsLong())
                 .orElseThrow(() -> Calls
                         .notYet("the " + name + " does not respond at " + member().endpoint()));
     }
@@ -322,12 +340,6 @@ public final class Side {
     /** The endpoints of the voters that answered at the last connection, and followed the same leader. */
     public List<String> answeringEndpoints() {
         return members.stream().map(Login::endpoint).toList();
-    }
-
-    /** The member ID at each of the {@link #answeringEndpoints}. */
-    public Map<String, Long> memberIds() {
-        return members.stream().collect(
-                Collectors.toMap(Login::endpoint, one -> one.status().getHeader().getMemberId()));
     }
 
     /** The endpoints at which no voter answered at the last connection. */

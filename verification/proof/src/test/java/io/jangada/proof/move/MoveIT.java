@@ -4,6 +4,7 @@ package io.jangada.proof.move;
 import static io.jangada.proof.move.Site.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.grpc.StatusException;
 import io.jangada.api.auth.UserAddOptions;
@@ -19,6 +20,8 @@ import io.jangada.api.etcd.AuthUserChangePasswordRequest;
 import io.jangada.api.etcd.AuthUserGetRequest;
 import io.jangada.api.etcd.AuthUserGrantRoleRequest;
 import io.jangada.api.etcd.AuthenticateRequest;
+import io.jangada.api.etcd.LeaseGrantRequest;
+import io.jangada.api.etcd.LeaseGrpc;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.StatusRequest;
@@ -32,9 +35,12 @@ import io.jangada.server.internal.apply.Fences;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -90,22 +96,39 @@ class MoveIT {
         assertThat(jangada.put("after the switch", 1)).isEqualTo(lastRevision + 1);
     }
 
-    /** The other two members still acknowledge renewals. */
+    /** A second lease, which nobody renews, shows that a whole TTL has passed under the new leader. */
     @Test
-    void switchFailsIfItLosesTheOnlyListedMemberOfThree() throws IOException {
-        Site etcd = sites.etcd(3, "--election-timeout=5000");
-        Site jangada = sites.jangada(1, PATIENT_MEMBER);
-        etcd.grant(1, HOUR);
-        etcd.put("lock", 1);
+    void lockOutlastsAFrozenLeaderOfTheTarget() throws Exception {
+        long ttlSeconds = 15;
+        Site etcd = sites.etcd(1, PATIENT_MEMBER);
+        Site jangada = sites.jangada(3);
         LoggedProcess follow = sites.migrate("follow", etcd, jangada).says("the hashes are equal");
-        LoggedProcess change = sites.migrate("switch", etcd.endpoints().split(",", -1)[0],
-                jangada.endpoints(), "--max-pause=1m", "--wait=15s").says("repoint now");
+        etcd.grant(1, ttlSeconds);
+        BooleanSupplier renews = () -> assertDoesNotThrow(() -> etcd.renew(1, 1)).getFirst() > 0;
+        LoggedProcess change = sites.migrate("switch", etcd, jangada, "--max-pause=1m",
+                "--wait=3m");
+        Site.await(change::output,
+                () -> renews.getAsBoolean() && change.output().contains("repoint now"));
         follow.exits(0);
+        int leader = jangada.leader();
+        var survivor = LeaseGrpc.newBlockingStub(jangada.asApp().get((leader + 1) % 3));
 
-        etcd.members().getFirst().close();
+        jangada.members().get(leader).signal("STOP");
 
-        assertThat(change.exits(1)).contains("with all of them in --endpoints")
-                .doesNotContain("the source has stopped");
+        var unrenewed = new AtomicLong();
+        Site.await(change::output, () -> {
+            if (renews.getAsBoolean() && unrenewed.get() == 0) {
+                unrenewed.set(survivor.withDeadlineAfter(Duration.ofSeconds(2)).leaseGrant(
+                        LeaseGrantRequest.newBuilder().setTTL(ttlSeconds + 3).build()).getID());
+            }
+            return secondsLeft(survivor, unrenewed.get()) < 0;
+        });
+        assertThat(secondsLeft(survivor, 1)).as(change::output).isPositive();
+    }
+
+    private static long secondsLeft(LeaseGrpc.LeaseBlockingStub member, long lease) {
+        return member.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
+                .getTTL();
     }
 
     @Test

@@ -30,6 +30,8 @@ import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.MaintenanceGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
+import io.jangada.api.etcd.StatusRequest;
+import io.jangada.api.etcd.StatusResponse;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.MemberUrls;
@@ -106,6 +108,15 @@ public final class Site {
 
     public Channel asRoot() {
         return asRoot.getFirst();
+    }
+
+    /** The leader's position among the {@link #members}. */
+    int leader() {
+        return IntStream.range(0, members.size()).filter(i -> {
+            StatusResponse status = MaintenanceGrpc.newBlockingStub(asRoot.get(i))
+                    .status(StatusRequest.getDefaultInstance());
+            return status.getLeader() == status.getHeader().getMemberId();
+        }).findFirst().orElseThrow();
     }
 
     String endpoints() {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** See {@link Switch}. */
-@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and enable writes on the target. Requires a running \"migrate follow\". With an etcd source, the command then keeps the locks of its clients on the target, until their leases have run out on etcd, or etcd has stopped. So repoint the clients as soon as it prints \"the target is open for writes\". If interrupted, run it again.", mixinStandardHelpOptions = true)
+@Command(name = "switch", description = "Stop writes on the source, compare both clusters, and enable writes on the target. Requires a running \"migrate follow\". With an etcd source, the command then keeps the locks of its clients on the target, until their leases have run out on etcd. So repoint the clients as soon as it prints \"the target is open for writes\". If interrupted, run it again.", mixinStandardHelpOptions = true)
 public final class MigrateSwitchCommand implements Callable<Integer> {
     @Mixin
     private MoveOptions options = new MoveOptions();
