@@ -59,7 +59,9 @@ public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends)
         }
         boolean hasGrown = lastNumbers.getOrDefault(older, 0L) > ancestry
                 .getLastSegmentsOrDefault(older, 0);
-        return ancestry.getSameSourceList().contains(older) && !hasGrown ? Link.RESTART : Link.NONE;
+        return ancestry.getProvenRestartList().contains(older) && !hasGrown
+                ? Link.RESTART
+                : Link.NONE;
     }
 
     /** The chains that lead to {@code last}, also by way of other chains. A path is as strong as its weakest link. */
@@ -95,6 +97,9 @@ public record Lineage(Map<Long, Long> lastNumbers, Map<Long, BackupHeader> ends)
         }
         if (link == Link.RUN && !ancestry.getSameRunList().contains(older)) {
             ancestry.addSameRun(older);
+        }
+        if (link == Link.RESTART && !ancestry.getProvenRestartList().contains(older)) {
+            ancestry.addProvenRestart(older);
         }
         if (link != Link.NONE) {
             ancestry.putLastSegments(older, lastNumbers.getOrDefault(older, 0L));

@@ -82,7 +82,7 @@ record ChainChoice(List<Chain> chains, Lineage lineage) {
         if (lineage.before(newest).containsKey(older)) {
             return "it ends at a lower revision";
         }
-        return newest.getRetention().getAncestry().getSameSourceList().contains(older)
+        return newest.getRetention().getAncestry().getProvenRestartList().contains(older)
                 ? "both were recorded at the same time"
                 : "neither a running member nor a clean restart links them";
     }

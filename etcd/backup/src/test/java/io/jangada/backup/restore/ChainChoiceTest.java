@@ -201,11 +201,22 @@ class ChainChoiceTest {
         assertThat(backup.restore(LATEST)).isEqualTo(third.end());
     }
 
+    /** Release 0.7.0 records this link after a rollback too, if a compaction hides the difference. */
+    @Test
+    void restartWithoutAProofNeedsAChoiceAndKeepsTheLastState() throws IOException {
+        production.fork().with(header -> header.getRetentionBuilder().getAncestryBuilder()
+                .addSameSource(1).putLastSegments(1, 4)).begin();
+
+        backup.assertRefuses(LATEST, "Choose a chain", "nor a clean restart");
+        assertThat(ChainChoice.among(backup.files.chains()).kept(Long.MAX_VALUE))
+                .containsExactly(1L);
+    }
+
     @Test
     void archivedChainsDoNotBlockTheirSuccessor() throws IOException {
         Writer third = production.restart().begin().restart()
                 .with(header -> header.getRetentionBuilder()
-                        .getAncestryBuilder().addSameSource(1).putLastSegments(1, 4))
+                        .getAncestryBuilder().addProvenRestart(1).putLastSegments(1, 4))
                 .begin().append(9, 1);
         backup.archive();
         third.append(2, 1).snapshot().append(2, 1);
@@ -222,7 +233,7 @@ class ChainChoiceTest {
             boolean yields) throws IOException {
         backup.archive();
         Writer next = production.fork().with(header -> header
-                .getRetentionBuilder().getAncestryBuilder().addSameSource(followedChain)
+                .getRetentionBuilder().getAncestryBuilder().addProvenRestart(followedChain)
                 .putLastSegments(1, lastSegment))
                 .begin();
 

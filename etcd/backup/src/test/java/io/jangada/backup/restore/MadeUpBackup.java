@@ -60,7 +60,8 @@ final class MadeUpBackup {
         /** Like {@link #fork}, and records that the new chain follows this one. */
         Writer restart() {
             Writer next = fork();
-            next.header.getRetentionBuilder().getAncestryBuilder().addSameSource(header.getChain())
+            next.header.getRetentionBuilder().getAncestryBuilder()
+                    .addProvenRestart(header.getChain())
                     .putLastSegments(header.getChain(), header.getNumber());
             return next;
         }
