@@ -30,7 +30,8 @@ class BackupArgumentsTest {
             restore @ --to-file @/f --bump-revision 5 --mark-compacted | the file's revision is already bumped
             restore @ --bump-revision 5          | --mark-compacted is required
             restore @ --data-dir @/..            | is not empty
-            restore @ --at 10m --initial-cluster a=http://a:1,b=http://b:1 | each member would restore a different point in time
+            restore @ --at 7 --initial-cluster a=http://a:1,b=http://b:1 | write one file with --to-file
+            restore @ --keep-revisions --at 10m --initial-cluster a=http://a:1,b=http://b:1 | each member would restore a different point in time
             """)
     void isRefused(String arguments, String reason, @TempDir Path folder) {
         Program.Result result = Program.here(Stream.of(("backup " + arguments).split(" ", -1))

@@ -98,13 +98,14 @@ class ReleasedBackupTest {
     }
 
     @Test
-    void membersThatRestoreSeparatelyGetTheSameRevision() throws IOException {
+    void membersMayRestoreSeparatelyIfTheyKeepTheRevisions() throws IOException {
         for (String name : List.of("a", "b")) {
             assertThat(output("backup", "restore", extract("0.7.0"), "--name=" + name,
+                    "--keep-revisions", "--at=" + MIDDLE_REVISION,
                     "--data-dir=" + folder.resolve(name),
                     "--initial-advertise-peer-urls=http://" + name + ":1",
                     "--initial-cluster=a=http://a:1,b=http://b:1"))
-                    .contains(": revision 1000000000000,");
+                    .contains(": revision " + MIDDLE_REVISION + ",");
         }
     }
 

@@ -19,8 +19,6 @@ import java.util.concurrent.TimeUnit;
 public record NewRevision(long highest, long clockLead) {
     /** For the writes that the backup has missed. */
     private static final long MARGIN = 1_000_000_000;
-    /** A cluster needs 30 years for this many revisions, at 1,000 writes a second. */
-    private static final long STEP = 1_000_000_000_000L;
 
     /** For a single snapshot, whose time is unknown. */
     public NewRevision(long highest) {
@@ -49,20 +47,12 @@ public record NewRevision(long highest, long clockLead) {
     }
 
     /**
-     * For a state that is restored once, and then copied to the other members: at least the microseconds since 1970, plus the lead. No
+     * The revision of a restore at {@code now}: at least the microseconds since 1970, plus the lead. No
      * cluster writes as fast as that number grows. So it also exceeds the revisions of an earlier restore from the same chains that was never
      * backed up. It stays below 2^53, which JavaScript and Prometheus hold exactly, until about the year 2255.
      */
     public long at(Instant now) {
         return Math.max(highest + MARGIN,
                 ChronoUnit.MICROS.between(Instant.EPOCH, now) + clockLead);
-    }
-
-    /**
-     * For members that each compute the revision, at different times: a round number, which further writes to the backup do not change. If
-     * the numbers ever differ, so do the members' origins, and they refuse each other.
-     */
-    public long rounded() {
-        return Math.ceilDiv(highest + MARGIN, STEP) * STEP;
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,21 +29,10 @@ class NewRevisionTest {
     }
 
     @Test
-    void membersAgreeWhileTheWriterContinues() throws IOException {
-        long first = next().rounded();
-
-        production.bump(500 * BILLION).append(3, 2);
-
-        assertThat(next().rounded()).isEqualTo(first)
-                .isGreaterThan(production.end().revision() + BILLION);
-    }
-
-    @Test
     void exceedsAnOlderChainWithHigherRevisions() throws IOException {
         MadeUpBackup.Writer restored = production.fork().bump(next().at(NOW)).begin().append(2, 2);
         production.fork().begin();
 
-        assertThat(next().rounded()).isGreaterThanOrEqualTo(restored.end().revision() + BILLION);
         assertThat(next().at(Instant.EPOCH)).isEqualTo(restored.end().revision() + BILLION);
     }
 
@@ -53,11 +43,11 @@ class NewRevisionTest {
         assertThat(next().highest()).isEqualTo(production.end().revision());
     }
 
+    /** That restore may have run on a machine whose clock was ahead. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void followsTheClockAfterARestoreThatWasBackedUp(boolean wasRounded) throws IOException {
-        long first = next().at(NOW);
-        production.fork().bump(wasRounded ? new NewRevision(first).rounded() : first)
+    @ValueSource(longs = {0, 10})
+    void followsTheClockAfterARestoreThatWasBackedUp(long daysAhead) throws IOException {
+        production.fork().bump(next().at(NOW.plus(Duration.ofDays(daysAhead))))
                 .with(header -> header.setTimeMillis(NOW.toEpochMilli())).begin();
         long seenByClients = next().at(NOW.plusSeconds(60)) + 60 * 100_000;
 

@@ -3,7 +3,6 @@ package io.jangada.cli.internal.backup;
 
 import io.jangada.backup.destination.Destination;
 import io.jangada.backup.restore.Moment;
-import io.jangada.backup.restore.NewRevision;
 import io.jangada.backup.restore.PastState;
 import io.jangada.cli.print.StandardError;
 import io.jangada.server.StartException;
@@ -74,6 +73,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
         if (olderEtcd.isSet()) {
             throw CommandFailure.badArguments("--for-older-etcd needs --to-file");
         }
+        if (member.hasPeers() && !keepsRevisions) {
+            throw CommandFailure.badArguments(
+                    "--initial-cluster has several members, and each would choose another revision:"
+                            + " write one file with --to-file, and restore it on each member with \"snapshot restore\"");
+        }
         if (member.hasPeers() && moment instanceof Moment.AtTime time && time.isRelative()) {
             throw CommandFailure.badArguments("--at " + GoText.quoted(at)
                     + " is relative, so each member would restore a different point in time: use --at "
@@ -118,8 +122,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
             if (keepsRevisions) {
                 state.writeSnapshot(out);
             } else {
-                NewRevision next = backup.newRevision(destination).above(state.revision());
-                long revision = member.hasPeers() ? next.rounded() : next.at(Instant.now());
+                long revision = backup.newRevision(destination).above(state.revision())
+                        .at(Instant.now());
                 state.writeBumpedSnapshot(out, revision);
                 StandardError.say("bumped the revision to " + revision
                         + " and compacted the history, so that clients reload their data");
