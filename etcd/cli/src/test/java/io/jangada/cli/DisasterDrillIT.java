@@ -52,7 +52,9 @@ class DisasterDrillIT {
         try (BackedUpCluster cluster = new BackedUpCluster(folder, 3)) {
             Instant disaster = loseSite(cluster, BackedUpCluster.JANGADA);
 
-            String report = cluster.restoreAll(Program.path(), "backup", "restore", "dest",
+            String report = cluster.jangada("backup", "restore", "dest", "--to-file=latest.db")
+                    .exits(0);
+            cluster.restoreAll(Program.path(), "snapshot", "restore", "latest.db",
                     "--bump-revision=1000000", "--mark-compacted");
 
             assertRestored(cluster.start(BackedUpCluster.JANGADA), disaster, report, 1_000_000);

@@ -136,7 +136,7 @@ final class Relay implements AutoCloseable {
             }
             report("this command can no longer keep the locks of clients on the source ("
                     + Calls.text(failed)
-                    + "): keep all members of the source stopped, or run this command again");
+                    + "): stop all members of the source, or run this command again");
             return true;
         }
     }

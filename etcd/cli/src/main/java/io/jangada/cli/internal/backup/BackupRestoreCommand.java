@@ -38,7 +38,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(names = "--at", paramLabel = "TIME|REVISION", defaultValue = "latest", description = "The point to restore: latest, a revision, or a time such as 10m (ten minutes ago), 14:05 or 2026-03-01T13:05:30Z (default: ${DEFAULT-VALUE}).")
     private String at = "";
 
-    @Option(names = "--to-file", paramLabel = "FILE", description = "Write a snapshot file instead of a data directory. Jangada or etcd can restore the file.")
+    @Option(names = "--to-file", paramLabel = "FILE", description = "Write a snapshot file instead of a data directory. Jangada or etcd can restore the file. A cluster of several members needs this flag, or --keep-revisions.")
     private @Nullable Path toFile;
 
     @Option(names = "--keep-revisions", description = "Keep the backup's revision and history, for a trial or an inspection. Clients of the old cluster can then miss changes. By default, the revision jumps far ahead, and the history is compacted.")
