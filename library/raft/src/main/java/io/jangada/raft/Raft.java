@@ -271,9 +271,9 @@ final class Raft {
         }
         if (term != newTerm) {
             term = newTerm;
-            skippedTerms = 0;
             vote = 0;
             shownIndex = 0;
+            skippedTerms = 0;
         }
         setLeader(0);
         election.drawTimeout();

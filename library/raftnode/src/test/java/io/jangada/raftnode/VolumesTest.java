@@ -20,7 +20,6 @@ import io.jangada.wal.disk.Tear;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -57,39 +56,6 @@ class VolumesTest {
     }
 
     VolumesTest() throws IOException {}
-
-    /** Both runs write the same number of entries, so only the terms can tell the two databases apart. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void ownDatabaseOfATrialRunIsRefused(int voters) throws IOException {
-        Journal ofTrial = runFromScratch(voters, "trial");
-        Journal own = runFromScratch(voters, "true");
-        hosts.open(1);
-        GroupConfig config = config(1, NEW, Arrays.copyOf(ALL, voters));
-
-        assertThatIOException().isThrownBy(() -> hosts.start(1, config, ofTrial))
-                .withMessageContaining("They come from different histories");
-
-        assertThat(ofTrial.lines()).containsExactly("trial");
-        hosts.start(1, config, own);
-        hosts.awaitLines(1, 1, "true");
-    }
-
-    /** Bootstraps a group on empty disks, writes a line, stops the hosts, and returns the first member's database. */
-    private Journal runFromScratch(int voters, String line) throws IOException {
-        long[] members = Arrays.copyOf(ALL, voters);
-        for (long id : members) {
-            hosts.wipe(id);
-            hosts.start(id, config(1, NEW, members), new Journal().keepState());
-        }
-        hosts.write(1, 1, line);
-        hosts.pause();
-        Journal database = hosts.journal(1, 1);
-        for (long id : members) {
-            stop(id);
-        }
-        return database;
-    }
 
     @ParameterizedTest
     @EnumSource

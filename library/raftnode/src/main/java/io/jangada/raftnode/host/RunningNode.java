@@ -174,7 +174,7 @@ public final class RunningNode<R> {
         var check = new StartCheck(config, host.writer.stored(id), host.snapshots, guarded, working,
                 sets, new StartCheck.Host(memberId, host.lifeCycle().isDeclaredNew(id),
                         host.writer.hasGroups(), () -> host.lossScope.coversBeginning(id),
-                        host.memberFile.has(id)));
+                        host.memberFile.has(id), !host.settings.stateDirectories().isEmpty()));
         storage = new GroupStorage(() -> snapshots().snapshot(), host.slabs,
                 config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
         Bindings bindings = new Bindings(id, host.bindings);
@@ -205,9 +205,7 @@ public final class RunningNode<R> {
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
         core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
-        boolean hasOwnStorage = guarded.isPersistent() && working == null;
-        if (hasOwnStorage && host.settings.stateDirectories().isEmpty()
-                && !Generations.isPastStart(end)) {
+        if (check.hasUnmarkedState() && !Generations.isPastStart(end)) {
             core.skipTerms(LogMatching.termsToSkip(random));
         }
         var health = new PeerHealth(id, host.peers, host.heartbeats,
@@ -239,6 +237,7 @@ public final class RunningNode<R> {
                 guarded.isPersistent(), applier, peers, agreement, bindings, keepsData);
         var oldData = new OldData(host.snapshots, host.writer.stored(id), host.settings.identity(),
                 host.settings.wal(), working, group::isStopped);
+        boolean hasOwnStorage = guarded.isPersistent() && working == null;
         boolean hasUnusedState = check.hasUnusedState();
         firstStates = firstChecksum.stream()
                 .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * a state or a save, whose last entry the log has                 resumes with it
  * a state or a save that contradicts the log                      refuses to start, or waits if it has a loss
  * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
+ * its own snapshot, later entries, and older data in own storage  waits: that storage belongs to another log
  * a snapshot whose last entry the log has                         restores it
  * a log that begins after a state that is missing                 waits
  * a log that begins empty                                         replays it
@@ -71,9 +72,10 @@ public final class StartCheck {
      * @param hasGroups whether the log has other groups
      * @param mayHaveLostIt whether this host is known to have lost data, which may include the group's log; any thread
      * @param hasLoss whether the host has recorded that the group needs a repair
+     * @param marksState whether a marker ties the state machine's storage to the log
      */
     public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups,
-            BooleanSupplier mayHaveLostIt, boolean hasLoss) {}
+            BooleanSupplier mayHaveLostIt, boolean hasLoss, boolean marksState) {}
 
     /**
      * @param working null unless the state is a {@code DirectoryState}
@@ -109,14 +111,22 @@ public final class StartCheck {
     public StartPlan plan() throws IOException {
         AppliedState held = working == null ? machine.recover() : working.saves().position();
         if (held.index() >= Math.max(mark.index(), 1)) {
-            return fromState(held);
+            // The initial states of two creations have the same position.
+            Optional<ReceivedSnapshot> initial = hasUnmarkedState() && isJustCreated()
+                    && held.last().equals(mark) ? findSnapshot() : Optional.empty();
+            return initial.isPresent() ? fromSnapshot(initial.get(), held) : fromState(held);
         }
         Optional<StartPlan> outdated = maybeWaitForLog(held);
         if (outdated.isPresent()) {
             return outdated.get();
         }
         Optional<ReceivedSnapshot> snapshot = findSnapshot();
-        return snapshot.isPresent() ? fromSnapshot(snapshot.get()) : fromLogAlone(held);
+        return snapshot.isPresent() ? fromSnapshot(snapshot.get(), held) : fromLogAlone(held);
+    }
+
+    /** Whether the state machine has its own storage, and only the position in that storage ties it to the log. */
+    public boolean hasUnmarkedState() {
+        return host != null && !host.marksState() && working == null && machine.isPersistent();
     }
 
     /** Instead of a {@link #plan}, if the log may belong to another volume than the state: prepares the state machine for a leader's snapshot. */
@@ -220,11 +230,24 @@ public final class StartCheck {
                 .map(file -> new StreamSnapshot(store, file));
     }
 
-    private StartPlan fromSnapshot(ReceivedSnapshot snapshot) throws IOException {
+    private StartPlan fromSnapshot(ReceivedSnapshot snapshot, AppliedState held)
+            throws IOException {
         checkGeneration(snapshot.at());
         StartPlan plan = StartPlan.resume(snapshot.at(), () -> loader.restore(snapshot));
         boolean isFromLeader = !(snapshot instanceof StreamSnapshot stream
                 && store.isOwn(stream.file()));
+        if (!isFromLeader && hasUnmarkedState() && held.index() > 0
+                && !Generations.isEmptyStart(held.last())) {
+            if (isJustCreated()) {
+                checkGeneration(held);
+            } else if (lastIndex > mark.index()) { // This log's storage has had the snapshot's state.
+                return waiting(held, held, "the log starts after entry " + mark
+                        + ", but the state machine has only applied entries up to " + held.last()
+                        + ". Its storage is an older copy, or belongs to another history. To restore the log's snapshot instead, move that storage away",
+                        "",
+                        loader::leave);
+            }
+        }
         return isFromLeader || hasUsedState() ? plan : unlessDataIsAtRisk(plan);
     }
 
@@ -250,6 +273,11 @@ public final class StartCheck {
         return config.start() == GroupStart.NEW && config.members().size() > 1
                 ? unlessDataIsAtRisk(join)
                 : join;
+    }
+
+    /** Whether the log has only the initial state that the application has given it. */
+    private boolean isJustCreated() {
+        return lastIndex == mark.index() && Generations.isStateStart(mark);
     }
 
     private boolean hasLoss() {
