@@ -138,8 +138,9 @@ class RollbacksIT extends BackupScenario {
         }
     }
 
+    /* The compaction hides whether the disk is that of chain 1. */
     @Test
-    void gapAfterADrillAtTheSameAddressIsNoRollback() throws IOException {
+    void gapAfterADrillAtTheSameAddressNeedsAChoice() throws IOException {
         source.put("kept");
         backUp();
         ModelledSource.Disk production = source.copyDisk();
@@ -153,7 +154,9 @@ class RollbacksIT extends BackupScenario {
         BackupHeader next = backUp();
 
         assertThat(next.getChain()).isEqualTo(3);
-        assertThat(next.getRetention().getAncestry().getSameSourceList()).containsExactly(1L);
+        assertThat(next.getRetention().getAncestry().getSameSourceList()).isEmpty();
+        assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+        assertThat(site.restore(new Moment.Latest(), 3).state()).isEqualTo(source.state());
     }
 
     /* The disk fits the end of chain 1, but so would any copy of it. */
@@ -184,7 +187,6 @@ class RollbacksIT extends BackupScenario {
             source.put("kept");
             backUp(route);
             putMany(3);
-            source.compact(source.state().revision());
             for (int run : List.of(2, 1, 2, 1)) {
                 source.restart(); // One member must have a new term for each run that it shows.
                 route.showRun(run);
@@ -192,6 +194,27 @@ class RollbacksIT extends BackupScenario {
                 assertThat(backUp(route).getChain()).isEqualTo(site.files.chains().size());
             }
             assertThat(site.latest()).isEqualTo(source.state());
+        }
+    }
+
+    /* The gap leaves the chains of the two members unlinked, so each member's run leads to its own chain. */
+    @Test
+    void balancerAfterAGapNeedsAChoice() throws IOException {
+        try (Route route = new Route(Route.Kind.SAME_RUN, member, folder)) {
+            source.put("kept");
+            backUp(route);
+            putMany(3);
+            source.compact(source.state().revision());
+            long chain = 0;
+            for (int run : List.of(2, 1, 2)) {
+                source.restart();
+                route.showRun(run);
+                source.put("again");
+                chain = backUp(route).getChain();
+            }
+
+            assertThatThrownBy(site::latest).hasMessageContaining("Choose a chain");
+            assertThat(site.restore(new Moment.Latest(), chain).state()).isEqualTo(source.state());
         }
     }
 
