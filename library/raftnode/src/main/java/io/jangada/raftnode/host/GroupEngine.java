@@ -73,8 +73,9 @@ final class GroupEngine implements GroupLoop.Engine, ReadyHandler, RaftTracer, C
         this.parts = parts;
     }
 
-    /** Puts the queues in front of the core, which abstains until this member may vote. */
-    Node newNode() {
+    /** Puts the queues in front of the core. The core abstains until this member may vote, and its first election leaves out {@code skippedTerms}. */
+    Node newNode(int skippedTerms) {
+        parts.core.skipTerms(skippedTerms);
         parts.core.step(new LocalEvent.Abstain(true));
         return new Node(parts.core, parts.loop::queueCoreRun, NodeLimits.DEFAULT,
                 host.suspendableClock, this);

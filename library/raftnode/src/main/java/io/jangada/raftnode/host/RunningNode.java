@@ -205,16 +205,16 @@ public final class RunningNode<R> {
         timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
         core = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
                 timeline.tracer(engine)));
-        if (check.hasUnmarkedState() && !Generations.isPastStart(end)) {
-            core.skipTerms(LogMatching.termsToSkip(random));
-        }
+        int skippedTerms = check.hasUnmarkedState() && !Generations.isPastStart(end)
+                ? LogMatching.termsToSkip(random)
+                : 0;
         var health = new PeerHealth(id, host.peers, host.heartbeats,
                 peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership())
                         && !reported().otherHistories().includes(peer));
         group = new Group(config, memberId, engine, applied, health, history,
                 SessionSearch.standIn(machine), host.clock, host.bursts, effects);
         loop = new GroupLoop(group, host.nodeLoop, host.ticks, engine);
-        node = engine.newNode();
+        node = engine.newNode(skippedTerms);
         applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail, saves != null);
         sleep = new Sleep(group, effects, host.heartbeats);
 
