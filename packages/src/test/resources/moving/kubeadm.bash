@@ -73,7 +73,7 @@ objects >before
 switch
 
 step s/:2379/
-step 'manifests/etcd.yaml /etc/kubernetes/etcd.yaml'
+step 'manifests/etcd.yaml etc/kubernetes/etcd.yaml'
 stop "$etcd" "$api"
 start_api
 objects >after

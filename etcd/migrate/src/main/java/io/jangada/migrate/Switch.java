@@ -138,7 +138,7 @@ public final class Switch {
         move.progress().say("the target is open for writes. Next steps:");
         move.progress().say("1. Point the clients at the target.");
         move.progress().say(
-                "2. Stop the source"
+                "2. Once this command has exited, stop the source"
                         + (look.source().isJangada() ? "" : ", which still serves stale reads")
                         + ". Or, to allow a rollback, run \"migrate follow\" with --endpoints and --dest-endpoints swapped.");
     }
