@@ -95,10 +95,12 @@ class PodStartTest {
 
         second.close();
         pods.get(1).start(DATA);
-        assertThat(first.awaitReady().hasEntries()).isTrue();
+        assertThat(pods.get(1).awaitView()).as("a first start needs all founders")
+                .returns(proposal, MemberView::cluster).returns(false, MemberView::hasEntries);
 
         third.close();
         pods.get(2).start(DATA);
+        assertThat(first.awaitReady().hasEntries()).isTrue();
         MemberView late = pods.get(2).awaitReady();
         assertThat(late).returns(proposal, MemberView::cluster).returns(first.awaitView().origin(),
                 MemberView::origin);
