@@ -142,7 +142,7 @@ class MoveIT {
                 .hasMessageContaining("this cluster is a standby");
 
         assertThat(sites.migrate("switch", etcd, jangada, PATIENT).exits(0))
-                .contains("Point the clients", "Stop the source");
+                .contains("Point the clients", "stop the source");
         assertThat(follow.exits(0)).doesNotContain("filling");
         refuses(etcd, "corrupt cluster");
         jangada.put("before the way back", 13);
