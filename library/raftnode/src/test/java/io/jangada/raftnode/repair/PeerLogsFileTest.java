@@ -29,6 +29,18 @@ class PeerLogsFileTest {
     }
 
     @Test
+    void writesTheBytesThatTheReleasesRead() throws IOException {
+        write();
+        try (DiskFile open = disk.open(PATH)) {
+            ByteBuffer all = ByteBuffer.allocate((int) open.bytes());
+            open.read(all, 0);
+            assertThat(all.array()).asHexString()
+                    .isEqualToIgnoringCase("890dbede000000010000000000000001000000000000000b"
+                            + "00000001000000000000000200000001000000000000000700000000000000030000000000000004");
+        }
+    }
+
+    @Test
     void aDamagedFileIsNotUsed() throws IOException {
         write();
         try (DiskFile open = disk.open(PATH)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -17,10 +18,20 @@ class ReleasedFirstStateTest {
     private static final long TERM = 1_750_000_000_002L;
 
     @Test
+    void writesTheReleasedFile(@TempDir Path root) throws IOException {
+        file(root).recording(out -> out.write(1), TERM).writeTo(OutputStream.nullOutputStream());
+
+        assertThat(root.resolve("first-state")).hasBinaryContent(HexFormat.of().parseHex(RELEASED));
+    }
+
+    @Test
     void readsTheReleasedFile(@TempDir Path root) throws IOException {
         Files.write(root.resolve("first-state"), HexFormat.of().parseHex(RELEASED));
-        var sets = new FileSets(new FileDisk(), root, 8, 7, Runnable::run, 1, null);
 
-        assertThat(new FirstStateFile(sets).read(TERM)).hasValue(0x4bf5122f344554c5L);
+        assertThat(file(root).read(TERM)).hasValue(0x4bf5122f344554c5L);
+    }
+
+    private static FirstStateFile file(Path root) {
+        return new FirstStateFile(new FileSets(new FileDisk(), root, 8, 7, Runnable::run, 1, null));
     }
 }
