@@ -3,13 +3,13 @@ package io.jangada.wal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.wal.disk.DiskFile;
+import io.jangada.wal.internal.Framing;
 import io.jangada.wal.internal.TwoCopies;
 import io.jangada.wal.internal.TwoCopies.Copy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The format of a {@link SlotFile}: two slots of a fixed size, which are overwritten in place. For one thread.
@@ -108,8 +108,6 @@ final class Slots implements TwoCopies.Layout<Slots.Slot> {
     }
 
     private static int checksum(ByteBuffer slot, int end) {
-        CRC32C crc = new CRC32C();
-        crc.update(slot.slice(VERSION_AT, end - VERSION_AT));
-        return (int) crc.getValue();
+        return Framing.checksum(slot.slice(VERSION_AT, end - VERSION_AT));
     }
 }

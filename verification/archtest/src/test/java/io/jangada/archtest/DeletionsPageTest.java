@@ -30,7 +30,7 @@ class DeletionsPageTest {
             "WalWriter\\.(reset|mark|writeNow)", "LogWriter\\.write", "GroupLoader\\.rewrite",
             "GroupData\\.(writeNow|replaceLog|discard|destroy)",
             "(SnapshotStore|SnapshotDirectory|FileSets|Remains|DiskSpace)\\.delete\\w*",
-            "(AddressFile|TextCopies|ReleaseObjects)\\.delete",
+            "(SmallFile|AddressFile|TextCopies|ReleaseObjects)\\.delete",
             "DirectoryMove\\.(delete\\w*|empty|rename|setAside)"));
     /** The calls that make the application replace its data, and the wrappers that only forward them. */
     private static final Pattern DROPS = Pattern.compile(

@@ -45,6 +45,7 @@ class ThreadsTest {
                     + "|javax.naming.directory.InitialDirContext.<init>\\(.*");
     private static final Pattern FORCES = Pattern.compile(
             "(.*Channel.force|io.jangada.wal.disk.\\w+.(force|syncDirectory|createDirectories)"
+                    + "|io.jangada.wal.internal.SmallFile.(replace|create|mark|delete)"
                     + "|io.jangada.wal.Wal.force)\\(.*");
     private static final Pattern ASKS_ROCKSDB = Pattern
             .compile("org.rocksdb.RocksDB.(open|openReadOnly|flush|compactRange)\\(.*");

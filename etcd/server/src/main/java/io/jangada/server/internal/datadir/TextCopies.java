@@ -1,18 +1,18 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.datadir;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.wal.disk.Disk;
-import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.FileDisk;
+import io.jangada.wal.internal.Framing;
+import io.jangada.wal.internal.SmallFile;
 import io.jangada.wal.internal.TwoCopies;
 import io.jangada.wal.internal.TwoCopies.Copy;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TextCopies implements TwoCopies.Layout<String> {
     /** The suffix of a file that is being written. */
-    static final String PART = ".tmp";
+    static final String PART = Framing.NONE.temporarySuffix();
     private static final Logger LOGGER = LoggerFactory.getLogger(TextCopies.class);
 
     private final Disk disk = new FileDisk();
@@ -117,14 +117,7 @@ final class TextCopies implements TwoCopies.Layout<String> {
 
     @Override
     public void write(Copy copy, String lines) throws IOException {
-        Path temporary = directory.resolve(path(copy).getFileName() + PART);
-        disk.delete(temporary);
-        try (DiskFile out = disk.create(temporary)) {
-            out.write(StandardCharsets.UTF_8.encode(lines + checksum(lines) + "\n"), 0);
-            out.force();
-        }
-        disk.rename(temporary, path(copy));
-        disk.syncDirectory(directory);
+        new SmallFile(disk, path(copy)).replace(Bytes.utf8(lines + checksum(lines) + "\n"));
     }
 
     /* The first file decides in every release. The earliest release writes no other. */
@@ -135,8 +128,6 @@ final class TextCopies implements TwoCopies.Layout<String> {
 
     /** The checksum line for a file with {@code lines}. */
     static String checksum(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.wrap(lines.getBytes(StandardCharsets.UTF_8)));
-        return Long.toHexString(crc.getValue());
+        return Integer.toHexString(Framing.checksum(StandardCharsets.UTF_8.encode(lines)));
     }
 }
