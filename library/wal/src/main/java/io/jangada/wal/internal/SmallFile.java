@@ -61,8 +61,7 @@ public record SmallFile(Disk disk, Path path, Framing framing, IfDamaged ifDamag
         }
     }
 
-    /** Handles damage, also that which the caller has found in the content. Returns what {@link #read} then returns. */
-    public <T> Optional<T> damaged(String reason) throws IOException {
+    private Optional<Bytes> damaged(String reason) throws IOException {
         ifDamaged.handle(path, reason);
         return Optional.empty();
     }

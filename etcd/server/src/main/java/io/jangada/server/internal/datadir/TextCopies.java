@@ -6,50 +6,41 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.FileDisk;
 import io.jangada.wal.internal.Framing;
 import io.jangada.wal.internal.SmallFile;
-import io.jangada.wal.internal.TwoCopies;
-import io.jangada.wal.internal.TwoCopies.Copy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The layout of {@link TwoCopies} for text of any length: the files {@code NAME} and {@code NAME.copy}. Each ends with a line that has its
- * checksum, and is replaced by a rename. For one thread.
+ * A text that is stored twice: in the file {@code NAME}, and in {@code NAME.copy}. Each ends with a line that has its checksum. The first
+ * file decides if it is intact, because the earliest release writes no other. For one thread.
  */
-final class TextCopies implements TwoCopies.Layout<String> {
+final class TextCopies {
     /** The suffix of a file that is being written. */
     static final String PART = Framing.NONE.temporarySuffix();
     private static final Logger LOGGER = LoggerFactory.getLogger(TextCopies.class);
 
     private final Disk disk = new FileDisk();
-    private final TwoCopies<String> copies = new TwoCopies<>(this);
-    private final Path directory;
-    private final String name;
-    /** Why the last read of the first file has failed. */
-    private @Nullable IOException unreadable;
+    private final Path first;
+    private final Path second;
 
     TextCopies(Path directory, String name) {
-        this.directory = directory;
-        this.name = name;
+        first = directory.resolve(name);
+        second = directory.resolve(name + ".copy");
     }
 
     /** The path of the first of the two files. */
     Path path() {
-        return path(Copy.FIRST);
-    }
-
-    private Path path(Copy copy) {
-        return directory.resolve(copy == Copy.FIRST ? name : name + ".copy");
+        return first;
     }
 
     /** Whether one of the two files exists, damaged or not. */
     boolean exists() throws IOException {
-        return disk.exists(path(Copy.FIRST)) || disk.exists(path(Copy.SECOND));
+        return disk.exists(first) || disk.exists(second);
     }
 
     /**
@@ -58,31 +49,34 @@ final class TextCopies implements TwoCopies.Layout<String> {
      * @throws IOException if the first file cannot be read, and the second is not intact either
      */
     Optional<String> load() throws IOException {
-        unreadable = null;
-        Optional<String> lines = copies.read();
-        if (lines.isEmpty() && unreadable != null) {
-            throw unreadable;
+        try {
+            return read(first).or(() -> tryRead(second));
+        } catch (IOException unreadable) {
+            return Optional.of(tryRead(second).orElseThrow(() -> unreadable));
         }
-        return lines;
     }
 
     /** Replaces both files durably. */
     void store(String lines) throws IOException {
-        copies.write(lines);
+        write(first, lines);
+        write(second, lines);
     }
 
-    /** Writes the loaded {@code lines} into the file that lacked them. It only logs a failure, since the disk may be full. */
+    /** Writes the loaded {@code lines} into the file that lacks them. It only logs a failure, since the disk may be full. */
     void mend(String lines) {
-        for (Copy copy : copies.outdated()) {
+        for (Path copy : List.of(first, second)) {
+            if (tryRead(copy).equals(Optional.of(lines))) {
+                continue;
+            }
             try {
-                copies.replace(copy, lines);
+                write(copy, lines);
                 LOGGER.info(
                         "one of the two copies of a metadata file was missing or corrupt, and was rewritten from the intact copy"
                                 + " file={}",
-                        path(copy));
+                        copy);
             } catch (IOException failed) {
                 LOGGER.warn(
-                        "one of two copies is missing or damaged file={} hint=\"{}\"", path(copy),
+                        "one of two copies is missing or damaged file={} hint=\"{}\"", copy,
                         "the member failed to rewrite this metadata file, and uses the intact copy; check the disk",
                         failed);
             }
@@ -91,23 +85,21 @@ final class TextCopies implements TwoCopies.Layout<String> {
 
     /** Deletes both files. As long as the first one exists, the content counts. */
     void delete() throws IOException {
-        disk.delete(path(Copy.SECOND));
-        disk.delete(path(Copy.FIRST));
+        disk.delete(second);
+        disk.delete(first);
     }
 
-    @Override
-    public Optional<String> read(Copy copy) {
+    private static Optional<String> tryRead(Path copy) {
         try {
-            return checked(new String(Files.readAllBytes(path(copy)), StandardCharsets.UTF_8));
-        } catch (IOException failed) {
-            if (copy == Copy.FIRST) {
-                unreadable = failed;
-            }
+            return read(copy);
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
 
-    private static Optional<String> checked(String text) {
+    /* A Disk would open the file for writing too, but the tools also read directories that are read-only. */
+    private static Optional<String> read(Path copy) throws IOException {
+        String text = new String(Files.readAllBytes(copy), StandardCharsets.UTF_8);
         int end = text.lastIndexOf('\n', text.length() - 2) + 1;
         String lines = text.substring(0, end);
         return text.substring(end).strip().equals(checksum(lines))
@@ -115,15 +107,8 @@ final class TextCopies implements TwoCopies.Layout<String> {
                 : Optional.empty();
     }
 
-    @Override
-    public void write(Copy copy, String lines) throws IOException {
-        new SmallFile(disk, path(copy)).replace(Bytes.utf8(lines + checksum(lines) + "\n"));
-    }
-
-    /* The first file decides in every release. The earliest release writes no other. */
-    @Override
-    public boolean isNewer(String second, String first) {
-        return false;
+    private void write(Path copy, String lines) throws IOException {
+        new SmallFile(disk, copy).replace(Bytes.utf8(lines + checksum(lines) + "\n"));
     }
 
     /** The checksum line for a file with {@code lines}. */
