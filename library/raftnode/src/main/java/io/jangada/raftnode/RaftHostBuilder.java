@@ -8,10 +8,10 @@ import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsManagers;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
-import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.WalIdentity;
@@ -65,8 +65,8 @@ public final class RaftHostBuilder {
         Objects.requireNonNull(directory, "directory");
         this.clusterId = clusterId;
         this.memberId = memberId;
-        walDirectory = directory.resolve("wal");
-        snapshotDirectory = directory.resolve("snap");
+        walDirectory = HostFile.WAL.in(directory);
+        snapshotDirectory = HostFile.SNAP.in(directory);
     }
 
     /**
@@ -309,7 +309,7 @@ public final class RaftHostBuilder {
                 ? DamagedLog.REJOIN
                 : DamagedLog.REFUSE;
         return new HostSettings(new WalIdentity(clusterId, memberId), disk, walDirectory,
-                snapshotDirectory, AddressFile.directoryBeside(snapshotDirectory), stateDirectories,
+                snapshotDirectory, HostFile.PEERS.beside(snapshotDirectory), stateDirectories,
                 wal, logDiskBytesMax,
                 Objects.requireNonNullElse(damagedLog, usual),
                 new HostSettings.Transport(network, listen, peerTls, peerCompression,

@@ -5,7 +5,7 @@ import static io.jangada.raftnode.GroupStart.JOIN;
 import static io.jangada.raftnode.GroupStart.NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.repair.NewDirectory;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A new directory votes only after each voter has answered it once, or the log has admitted it. */
 @Tag("slow")
 class FirstStartTest {
-    private static final Path ANSWERS = Path.of("/member/wal", NewDirectory.FILE);
+    private static final Path ANSWERS = HostFile.ANSWERS.in(Path.of("/member/wal"));
 
     private final Cluster cluster = new Cluster(3, group -> group);
 

@@ -9,6 +9,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
@@ -16,7 +17,6 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
-import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -81,7 +81,8 @@ class HistoryIdTest {
     void logKeepsTheEntryWithTheIdWhileTheFileCannotBeWritten() throws IOException {
         cluster.disk(1).faults((call, path) -> Optional
                 .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
-                .filter(_ -> call == DiskCall.WRITE && path.toString().contains(HistoryFile.NAME)));
+                .filter(_ -> call == DiskCall.WRITE
+                        && path.toString().contains(HostFile.HISTORIES.suffix())));
         found("first", 1);
         write(1, 30);
         HistoryId drawn = id(1);
@@ -382,7 +383,7 @@ class HistoryIdTest {
         found("first", 1);
         write(1, 30);
         hosts.crash(1);
-        Path file = WAL.resolve(HistoryFile.NAME);
+        Path file = HostFile.HISTORIES.in(WAL);
         cluster.disk(1).flipBit(file, 0, 0);
         cluster.disk(1).flipBit(file, 4_096, 0);
         assertThatThrownBy(() -> hosts.open(1)).hasMessageContaining("Move the file away");
@@ -603,7 +604,7 @@ class HistoryIdTest {
     /** As if the member had got its snapshot under release 0.7.0. */
     private void loseId(long member) throws IOException {
         hosts.crash(member);
-        cluster.disk(member).vanish(WAL.resolve(HistoryFile.NAME));
+        cluster.disk(member).vanish(HostFile.HISTORIES.in(WAL));
         start(member);
         assertThat(id(member)).isEqualTo(HistoryId.NONE);
     }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.jangada.network.LoopbackHub;
-import io.jangada.raftnode.repair.MemberRecord;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.Wal;
 import io.jangada.wal.WalConfig;
 import io.jangada.wal.disk.MemoryDisk;
@@ -405,7 +405,7 @@ class LossScopeTest {
         MemoryDisk without = hosts.cluster.disk(1);
         Path wal = Path.of("/member/wal");
         for (String name : without.list(wal)) {
-            if (!name.equals(MemberRecord.FILE)) {
+            if (!name.equals(HostFile.MEMBER.suffix())) {
                 without.delete(wal.resolve(name));
             }
         }

@@ -9,9 +9,9 @@ import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.state.Bindings;
-import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -158,7 +158,7 @@ class ReinstalledHostTest {
         cluster.disk(1).faults((call, path) -> Optional
                 .of(new DiskFault(DiskError.ENOSPC, DiskFault.Done.A_PART))
                 .filter(_ -> call == DiskCall.WRITE
-                        && path.toString().contains(BindingsFile.NAME)));
+                        && path.toString().contains(HostFile.BINDINGS.suffix())));
 
         hosts.destroy(1, 1);
 

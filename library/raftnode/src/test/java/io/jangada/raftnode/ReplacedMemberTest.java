@@ -11,12 +11,12 @@ import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.OlderRecords;
-import io.jangada.raftnode.state.BindingsFile;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.disk.MemoryDisk;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No late event undoes the repair of one of {@link ThreeVoters}. */
 @Tag("slow")
 class ReplacedMemberTest {
-    private static final Path BINDINGS = Path.of("/member/wal", BindingsFile.NAME);
+    private static final Path BINDINGS = HostFile.BINDINGS.in(Path.of("/member/wal"));
 
     private final ThreeVoters voters = new ThreeVoters();
     private final Hosts hosts = voters.hosts;
@@ -216,7 +216,7 @@ class ReplacedMemberTest {
         if (meetsNewMember) {
             voters.addLearner(4);
         }
-        cluster.disk(1).delete(Path.of("/member/wal", MemberRecord.FILE));
+        cluster.disk(1).delete(HostFile.MEMBER.in(Path.of("/member/wal")));
         cluster.loses = parcel -> parcel.to() == 1 && parcel.from() != 4;
         voters.start(1);
         hosts.pause();
@@ -257,7 +257,7 @@ class ReplacedMemberTest {
         proposeChange(ConfChangeType.ADD_LEARNER_NODE, Bytes.EMPTY);
         hosts.crash(1);
         try (SlotFile file = SlotFile.open(cluster.disk(1),
-                BINDINGS.resolveSibling(MemberRecord.FILE),
+                BINDINGS.resolveSibling(HostFile.MEMBER.suffix()),
                 MemberRecord.VERSION, MemberRecord.SLOT_BYTES)) {
             file.write(OlderRecords.withLossOfAVoter(file.content().orElseThrow(), 1));
         }
@@ -384,7 +384,7 @@ class ReplacedMemberTest {
         cluster.disk(1).zeroSector(BINDINGS, 0);
         cluster.disk(1).zeroSector(BINDINGS, 4_096);
         assertThatIOException().isThrownBy(() -> hosts.open(1))
-                .withMessageContainingAll(BindingsFile.NAME, "move the file away");
+                .withMessageContainingAll(HostFile.BINDINGS.suffix(), "move the file away");
 
         cluster.disk(1).delete(BINDINGS);
         voters.start(1);

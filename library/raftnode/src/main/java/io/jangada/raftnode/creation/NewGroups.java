@@ -22,6 +22,7 @@ import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SnapshotMark;
+import io.jangada.wal.internal.Framing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -124,7 +125,7 @@ public record NewGroups(GroupData data, MemberFile memberFile, FormerGroups form
     private static String planId(long group, int generation, Map<Long, GroupHistory> answers) {
         FieldWriter out = new FieldWriter().int64(group).int32(generation);
         out.map(answers, history -> history.run().write(out.list(history.founders(), out::int64)));
-        return "%08x".formatted(FieldWriter.checksum(out.toBytes().asByteBuffer()));
+        return "%08x".formatted(Framing.checksum(out.toBytes().asByteBuffer()));
     }
 
     private CompletableFuture<Void> tellFounders(long group, Map<Long, GroupHistory> answers) {

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.creation;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.storage.SetAside;
@@ -113,11 +114,12 @@ public record Remains(SnapshotDirectory snapshots) {
 
     private List<Path> savedEntries(long group) throws IOException {
         return snapshots.disk().list(directory()).stream()
-                .filter(name -> name.matches(group + "-\\d+\\.entries")).map(directory()::resolve)
+                .filter(name -> name.matches(group + "-\\d+\\" + HostFile.DROPPED_ENTRIES.suffix()))
+                .map(directory()::resolve)
                 .toList();
     }
 
     private Path directory() {
-        return snapshots.store().directory().resolveSibling("damaged");
+        return HostFile.DAMAGED.beside(snapshots.store().directory());
     }
 }

@@ -2,6 +2,8 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.files.TableFile;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -30,11 +31,11 @@ public final class ValidGenerations {
     private static final Logger LOGGER = System.getLogger(ValidGenerations.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final LineageFile file;
+    private final TableFile<Lineage> file;
     private final Executor fileWork;
     private final EventLoop timer;
     private final LongConsumer changed;
-    private final Map<Long, Lineage> lineages = new ConcurrentHashMap<>();
+    private final Map<Long, Lineage> lineages;
     /** The groups by the number of their last change in this run. */
     private final NavigableMap<Long, Long> changes = new TreeMap<>();
     private final Map<Long, Long> lastChanges = new HashMap<>();
@@ -55,8 +56,10 @@ public final class ValidGenerations {
         this.fileWork = fileWork;
         this.timer = timer;
         this.changed = changed;
-        file = new LineageFile(disk, directory, owner);
-        file.read().forEach(this::maybeMerge);
+        file = new TableFile<>(HostFile.RECOVERIES.file(disk, directory), owner, Lineage::read,
+                Lineage::write);
+        lineages = file.rows();
+        file.saved().keySet().forEach(this::noteChange);
     }
 
     public Lineage of(long group) {
@@ -94,10 +97,14 @@ public final class ValidGenerations {
             return false;
         }
         lineages.put(group, merged);
+        noteChange(group);
+        return true;
+    }
+
+    private synchronized void noteChange(long group) {
         changes.remove(lastChanges.getOrDefault(group, 0L));
         changes.put(++changeCount, group);
         lastChanges.put(group, changeCount);
-        return true;
     }
 
     private void saveLater() {
@@ -106,7 +113,6 @@ public final class ValidGenerations {
         }
     }
 
-    /* Each attempt writes a new file, so none repeats a failed fsync. */
     private void save() {
         synchronized (writing) {
             isSaveQueued.set(false);

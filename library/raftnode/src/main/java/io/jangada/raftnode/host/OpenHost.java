@@ -17,6 +17,7 @@ import io.jangada.raftnode.creation.GroupCreation;
 import io.jangada.raftnode.creation.GroupData;
 import io.jangada.raftnode.creation.LogStart;
 import io.jangada.raftnode.creation.NewGroups;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.LossDetection;
 import io.jangada.raftnode.gossip.PeerRemovals;
@@ -41,7 +42,6 @@ import io.jangada.raftnode.peers.StoredMembers;
 import io.jangada.raftnode.peers.UnknownGroups;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.FounderCheck;
-import io.jangada.raftnode.repair.LossMark;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
@@ -204,7 +204,7 @@ public final class OpenHost {
 
         Groups<ReportedGroup> voting = groups.view(RunningNode::reported);
         volumes = new MixedVolumes(from.volumes(), nonce, memberFile, writer::stored);
-        lossScope = new LossScope(memberFile, new LossMark(from.disk(), from.walDirectory()),
+        lossScope = new LossScope(memberFile, from.volumes().lossMark(),
                 volumes, walLoop, writer::stored, storedMembers::votesAlone);
         ledger = new PromiseLedger(peers, memberFile, writer::stored, voting, from.disk(), fileWork,
                 clock);
@@ -247,7 +247,7 @@ public final class OpenHost {
         try {
             SnapshotStore snapshots = SnapshotStore.open(from.disk(), from.snapshotDirectory(),
                     identity, SNAPSHOTS_RETAINED);
-            record = SlotFile.open(from.disk(), from.walDirectory().resolve(MemberRecord.FILE),
+            record = SlotFile.open(from.disk(), HostFile.MEMBER.in(from.walDirectory()),
                     MemberRecord.VERSION, MemberRecord.SLOT_BYTES);
             transport = HostNetwork.of(identity, from.transport(), from.loops().background(),
                     from.random());

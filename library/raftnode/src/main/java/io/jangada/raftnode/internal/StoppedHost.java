@@ -16,6 +16,7 @@ import io.jangada.raftnode.GroupExport;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.LogTail;
 import io.jangada.raftnode.log.TailEnd;
@@ -24,11 +25,9 @@ import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
-import io.jangada.raftnode.repair.LossMark;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MarkerFiles;
 import io.jangada.raftnode.repair.MemberFile;
-import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.snapshots.OldData;
@@ -79,7 +78,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     /** Whether this member took itself for the only voter of a group, when it last ran. Then a start refuses a damaged log. Changes nothing. */
     public boolean isOnlyVoter() throws IOException {
-        return AddressFile.anyOfOnlyVoter(disk, AddressFile.directoryBeside(snapshotDirectory));
+        return AddressFile.anyOfOnlyVoter(disk, HostFile.PEERS.beside(snapshotDirectory));
     }
 
     /**
@@ -120,7 +119,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     /** Whether {@code group} had other members, such as learners, after its last change. Changes nothing. */
     public boolean hadOthers(long group) {
-        return new AddressFile(disk, AddressFile.directoryBeside(snapshotDirectory), group).read()
+        return new AddressFile(disk, HostFile.PEERS.beside(snapshotDirectory), group).read()
                 .stream().anyMatch(one -> one.id() != identity.memberId());
     }
 
@@ -159,8 +158,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
      * @throws IOException if the disk fails, or the record is another member's
      */
     public boolean awaitsRepair(long group) throws IOException {
-        return MemberFile.hasStoredLoss(disk, walDirectory.resolve(MemberRecord.FILE), identity,
-                group) || (new LossMark(disk, walDirectory).isSet() && !hasLog(group));
+        return MemberFile.hasStoredLoss(disk, HostFile.MEMBER.in(walDirectory), identity,
+                group) || (volumes().lossMark().exists() && !hasLog(group));
     }
 
     /** Whether this member {@linkplain #awaitsRepair awaits a repair}, and its new log has no more than the group's bootstrap. Changes nothing. */
@@ -200,8 +199,7 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         if (lastIndex == 0) {
             return lostLog();
         }
-        boolean hasSnapshot = disk.list(snapshotDirectory).stream()
-                .anyMatch(name -> name.endsWith(".snap"));
+        boolean hasSnapshot = HostFile.SNAPSHOT.isIn(disk, snapshotDirectory);
         return log.map(stored -> stored.mark().id())
                 .filter(mark -> appliedIndex < mark.index() && !Generations.isEmptyStart(mark)
                         && !hasSnapshot)
@@ -400,7 +398,6 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     /* The member's record may hold a loss, and only the old peers could end the recovery from it. */
     private void forgetLosses() throws IOException {
-        disk.delete(walDirectory.resolve(MemberRecord.FILE));
-        disk.syncDirectory(walDirectory);
+        HostFile.MEMBER.file(disk, walDirectory).delete();
     }
 }

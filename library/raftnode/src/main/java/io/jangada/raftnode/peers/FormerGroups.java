@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
  * is written.
  */
 public final class FormerGroups {
-    /** A further group replaces the oldest. So many groups of 20 members fit into the file. */
+    /** A further group replaces the oldest. So many groups of 20 members fit into the 1 MiB that release 0.7.0 reads. */
     static final int COUNT_MAX = 5_000;
     private static final int VERSION = 1;
 

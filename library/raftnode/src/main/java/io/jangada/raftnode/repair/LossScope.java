@@ -3,9 +3,11 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.StoredGroup;
+import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -30,7 +32,7 @@ public final class LossScope {
     private static final Logger LOGGER = System.getLogger(LossScope.class.getName());
 
     private final MemberFile file;
-    private final LossMark mark;
+    private final SmallFile mark;
     private final MixedVolumes volumes;
     private final Executor walLoop;
     private final Supplier<List<StoredGroup>> stored;
@@ -46,10 +48,11 @@ public final class LossScope {
     }
 
     /**
+     * @param mark the {@link HostFile#LOSS_MARK}
      * @param stored the groups in this host's log
      * @param votesAlone whether this member is the only voter of a stored group; may block
      */
-    public LossScope(MemberFile file, LossMark mark, MixedVolumes volumes, Executor walLoop,
+    public LossScope(MemberFile file, SmallFile mark, MixedVolumes volumes, Executor walLoop,
             Supplier<List<StoredGroup>> stored, Predicate<StoredGroup> votesAlone) {
         this.file = file;
         this.mark = mark;
@@ -66,8 +69,9 @@ public final class LossScope {
 
     /** Reads what the disk says of earlier losses. Called once, before any group starts. Blocks. */
     public void open() throws IOException {
-        boolean isMarked = mark.isSet();
-        boolean hasEverLostData = isMarked || mark.isLogSetAside()
+        boolean isMarked = mark.exists();
+        boolean hasEverLostData = isMarked
+                || HostFile.DAMAGED_SEGMENT.isIn(mark.disk(), mark.directory())
                 || !file.saved().lostRuns.isEmpty();
         lastLoss = hasEverLostData ? Found.EARLIER : Found.NEVER;
         if (hasEverLostData && !isMarked) {
@@ -138,7 +142,7 @@ public final class LossScope {
     private void setMark() {
         walLoop.execute(() -> {
             try {
-                mark.set();
+                mark.mark();
             } catch (IOException failed) { // The next start finds the lost run or the damaged log, and tries again.
                 LOGGER.log(Level.WARNING,
                         "cannot create the file lost-data, which records that this host lost"

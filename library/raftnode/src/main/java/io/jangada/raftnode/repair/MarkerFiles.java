@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,13 +15,13 @@ import java.util.List;
 public record MarkerFiles(Disk disk, Path directory) {
     /** Stamps a directory that this release has found empty. It is never committed. */
     static final String STAMP = "ffffffffffffffff";
-    private static final String COMMITTED = ".marker";
-    private static final String PREPARED = ".marker.new";
+    private static final String COMMITTED = HostFile.MARKER.suffix();
+    private static final String PREPARED = HostFile.PREPARED_MARKER.suffix();
     private static final int DIGITS = 16;
 
     /** Whether {@code name} is the name of such a file. */
     public static boolean isMarker(String name) {
-        return name.matches("[0-9a-f]{16}\\.marker(\\.new)?");
+        return name.matches("[0-9a-f]{16}(\\" + COMMITTED + "|\\" + PREPARED + ")");
     }
 
     List<String> committed() throws IOException {

@@ -3,6 +3,7 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
 import io.jangada.wal.SlotFile;
@@ -101,15 +102,12 @@ public final class MemberFile implements Losses {
         }
     }
 
-    private static MemberRecord read(SlotFile file, WalIdentity identity) {
+    private static MemberRecord read(SlotFile file, WalIdentity identity) throws IOException {
         try {
             return new MemberRecord(file.content().orElse(Bytes.EMPTY));
         } catch (MalformedFieldException _) {
             if (file.isDamaged() || file.content().isPresent()) {
-                LOGGER.log(Level.WARNING,
-                        "the member record {0} is corrupt; starting with an empty record, and"
-                                + " asking the peers whether this member has lost data",
-                        file.path());
+                HostFile.MEMBER.ifDamaged().handle(file.path(), "neither copy is intact");
             }
             return MemberRecord.blank(identity);
         }

@@ -22,8 +22,6 @@ import java.util.function.IntPredicate;
  * one copy on the WAL loop, and publishes read-only copies.
  */
 public final class MemberRecord {
-    /** The name of the record's file, in the log's directory. */
-    public static final String FILE = "member";
     /** The version of the format. The file stores it outside the record. */
     public static final int VERSION = 1;
     /** The size of a slot in the file; the largest record fits. */

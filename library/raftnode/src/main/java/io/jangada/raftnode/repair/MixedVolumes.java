@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toList;
 
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.StoredGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -82,7 +83,7 @@ public final class MixedVolumes {
             file.updateAtOpen(losses(logs()));
         }
         if (found.isPresent() && !file.mayLackLosses()) { // Only a full record tells of the losses that it has no room for.
-            new LossMark(volumes.disk(), volumes.walDirectory()).set();
+            volumes.lossMark().mark();
             volumes.replaceMarker(found.get());
             file.updateAtOpen(
                     record -> record.endWaits(marker -> marker == Volumes.hash(found.get())));
@@ -92,7 +93,7 @@ public final class MixedVolumes {
     /** Whether the log of {@code group} may come from another volume than its state, although the markers match. Changes nothing; blocks. */
     public static boolean hasMixedLog(Volumes volumes, long group) throws IOException {
         return !volumes.areUnmarked() && MemberFile.readStored(volumes.disk(),
-                volumes.walDirectory().resolve(MemberRecord.FILE), volumes.identity()).awaited
+                HostFile.MEMBER.in(volumes.walDirectory()), volumes.identity()).awaited
                 .containsKey(group);
     }
 
@@ -138,7 +139,7 @@ public final class MixedVolumes {
             throw new IOException("cannot record the loss of a volume in " + file.path()
                     + ": check the disk and its free space");
         }
-        new LossMark(volumes.disk(), volumes.walDirectory()).set();
+        volumes.lossMark().mark();
         volumes.replaceMarker(random);
         mismatch = Optional.empty();
     }

@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SlotFile;
@@ -12,8 +13,6 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -37,13 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: concurrent sets, and a lock for the file.
  */
 public final class NewDirectory implements Closeable {
-    /** The name of the file, in the log's directory. */
-    public static final String FILE = "answers";
     /** The most hosts in the file, and the most groups. A file with this many groups counts as a list of all stored groups. */
     static final int COUNT_MAX = 512;
     private static final int VERSION = 1;
     private static final int SLOT_BYTES = 12 << 10;
-    private static final Logger LOGGER = System.getLogger(NewDirectory.class.getName());
 
     /** Null if the directory is not new. */
     private final @Nullable SlotFile file;
@@ -67,7 +63,7 @@ public final class NewDirectory implements Closeable {
      */
     public static NewDirectory open(Disk disk, Path directory, Collection<StoredGroup> stored,
             Executor walLoop, Consumer<Throwable> failed) throws IOException {
-        Path path = directory.resolve(FILE);
+        Path path = HostFile.ANSWERS.in(directory);
         if (!stored.isEmpty() && !disk.exists(path)) {
             return new NewDirectory(null, walLoop, failed);
         }
@@ -75,9 +71,7 @@ public final class NewDirectory implements Closeable {
         var opened = new NewDirectory(file, walLoop, failed);
         file.content().ifPresent(opened::decode);
         if (file.isDamaged() && !stored.isEmpty()) {
-            LOGGER.log(Level.WARNING,
-                    "{0} is corrupt, so this member votes only after each voter has responded again",
-                    path);
+            HostFile.ANSWERS.ifDamaged().handle(path, "neither copy is intact");
         }
         if (file.content().isEmpty() || opened.waiting.size() == COUNT_MAX) {
             stored.stream().filter(log -> log.lastIndex() > 0)

@@ -76,7 +76,7 @@ public final class PromiseLedger {
         this.file = file;
         this.stored = stored;
         this.groups = groups;
-        logsFile = new PeerLogsFile(disk, file.path().resolveSibling(PeerLogsFile.NAME));
+        logsFile = new PeerLogsFile(disk, file.path().resolveSibling(""));
         Map<Long, Map<Long, EntryId>> more = logsFile.read(file.saved());
         usesLogsFile = !more.isEmpty();
         file.saved().logs.forEach((peer, logs) -> {

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.repair;
 
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.wal.StoredGroup;
@@ -11,6 +12,7 @@ import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFullException;
 import io.jangada.wal.internal.SegmentNames;
+import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -64,7 +66,9 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     private static final String ZERO = "0000000000000000";
     /** A group's snapshot, or its directory of saves or of transfers. */
     private static final Pattern OF_SNAPSHOTS = Pattern
-            .compile("[0-9a-f]{16}((-[0-9a-f]{16}){2}\\.snap|\\.saves|\\.files)");
+            .compile("[0-9a-f]{16}((-[0-9a-f]{16}){2}\\%s|\\%s|\\%s)".formatted(
+                    HostFile.SNAPSHOT.suffix(), HostFile.SAVES.suffix(),
+                    HostFile.TRANSFERS.suffix()));
     /** Each RocksDB database has this file. */
     private static final String OF_DATABASE = "CURRENT";
     private static final Logger LOGGER = System.getLogger(Volumes.class.getName());
@@ -100,9 +104,9 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
 
     /** Whether the member has had a log. The marker follows the log, and so do the files that a release without markers leaves. */
     public boolean haveHadLog() throws IOException {
-        return !areUnmarked() || disk.exists(walDirectory.resolve(MemberRecord.FILE))
-                || AddressFile.anyIn(disk, peersDirectory())
-                || disk.list(snapshotDirectory).stream().anyMatch(name -> name.endsWith(".snap"));
+        return !areUnmarked() || disk.exists(HostFile.MEMBER.in(walDirectory))
+                || HostFile.ADDRESSES.isIn(disk, peersDirectory())
+                || HostFile.SNAPSHOT.isIn(disk, snapshotDirectory);
     }
 
     /** Whether the address files or the log show a group without another voter. Either may be missing. Changes nothing. */
@@ -136,8 +140,13 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
         stampEmpty();
         if (lostLog().isPresent()) {
             disk.createDirectories(walDirectory);
-            new LossMark(disk, walDirectory).set();
+            lossMark().mark();
         }
+    }
+
+    /** The {@link HostFile#LOSS_MARK}. */
+    public SmallFile lossMark() {
+        return HostFile.LOSS_MARK.file(disk, walDirectory);
     }
 
     /** Call this before anything writes into the directories. */
@@ -199,7 +208,7 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
             }
         }
         // The log may be late, beside a snapshot directory that is rightly empty.
-        return AddressFile.anyIn(disk, peersDirectory())
+        return HostFile.ADDRESSES.isIn(disk, peersDirectory())
                 ? ZERO
                 : HexFormat.of().toHexDigits(random);
     }
@@ -258,6 +267,6 @@ public record Volumes(Disk disk, WalIdentity identity, Path walDirectory, Path s
     }
 
     private Path peersDirectory() {
-        return AddressFile.directoryBeside(snapshotDirectory);
+        return HostFile.PEERS.beside(snapshotDirectory);
     }
 }

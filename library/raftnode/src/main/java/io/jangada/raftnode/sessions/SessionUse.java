@@ -6,12 +6,13 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.files.GenerationFile;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.CommandForm;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.raftnode.state.Agreement;
-import io.jangada.raftnode.state.AgreementFile;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
@@ -116,15 +117,15 @@ public record SessionUse(Disk disk, Path directory, long group) {
         agreementFile().delete();
     }
 
-    private AgreementFile agreementFile() {
-        return new AgreementFile(disk, directory, group);
+    private GenerationFile agreementFile() {
+        return GenerationFile.agreement(disk, directory, group);
     }
 
     private Path emptyFile(CommandForm form) {
         return directory.resolve(Long.toHexString(group) + switch (form) {
-            case BARE -> ".bare";
-            case SESSIONS -> ".sessions";
-            case ADDED_SESSIONS -> ".added";
+            case BARE -> HostFile.BARE_MARK.suffix();
+            case SESSIONS -> HostFile.SESSIONS_MARK.suffix();
+            case ADDED_SESSIONS -> HostFile.ADDED_SESSIONS_MARK.suffix();
         });
     }
 }

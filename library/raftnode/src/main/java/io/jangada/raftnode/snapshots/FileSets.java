@@ -5,12 +5,14 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.DiskFullException;
 import io.jangada.wal.disk.FileDisk;
+import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -40,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileSets {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
-    private static final String MANIFEST_SUFFIX = ".manifest";
-    private static final String DRAFT_SUFFIX = ".draft";
+    private static final String MANIFEST_SUFFIX = HostFile.MANIFEST.suffix();
+    private static final String DRAFT_SUFFIX = HostFile.MANIFEST_DRAFT.suffix();
     private static final int BUFFER_BYTES = 1 << 16;
 
     final Disk disk;
@@ -266,11 +268,7 @@ public final class FileSets {
             }
         }
         disk.syncDirectory(directory);
-        try (DiskFile file = disk.create(manifestOf(directory))) {
-            file.write(manifest.encode().asByteBuffer(), 0);
-            file.force();
-        }
-        disk.syncDirectory(root);
+        new SmallFile(disk, manifestOf(directory)).create(manifest.encode());
         return new ReceivedFiles(this, directory, manifest);
     }
 

@@ -4,6 +4,7 @@ package io.jangada.raftnode.snapshots;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.state.SendableSnapshot;
+import io.jangada.wal.internal.Framing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -286,8 +287,6 @@ record Manifest(long clusterId, long group, AppliedState at, List<Item> files, b
     }
 
     private static int checksum(byte[] encoded) {
-        CRC32C crc = new CRC32C();
-        crc.update(encoded, HEAD_BYTES, encoded.length - HEAD_BYTES);
-        return (int) crc.getValue();
+        return Framing.checksum(ByteBuffer.wrap(encoded).position(HEAD_BYTES));
     }
 }

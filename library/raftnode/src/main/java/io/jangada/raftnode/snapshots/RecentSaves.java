@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,6 +64,6 @@ final class RecentSaves {
     }
 
     private Path path() {
-        return sets.root.resolve("recent");
+        return HostFile.RECENT_SAVES.in(sets.root);
     }
 }

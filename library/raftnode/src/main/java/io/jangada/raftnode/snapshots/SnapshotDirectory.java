@@ -4,11 +4,15 @@ package io.jangada.raftnode.snapshots;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.files.GenerationFile;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
+import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -19,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /** The snapshot files of all groups of a host: streams in a {@link SnapshotStore}, and {@link FileSets} and {@link Saves} beside them. Immutable. */
 public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, Executor fileWork) {
 
-    private static final String TRANSFERS_SUFFIX = ".files";
-    private static final String SAVES_SUFFIX = ".saves";
+    private FileSets sets(long group, HostFile kind, long firstNumber, @Nullable Saves saves) {
+        return new FileSets(disk, root(group, kind), clusterId, group, fileWork, firstNumber,
+                saves);
+    }
 
-    private FileSets sets(long group, String suffix, long firstNumber, @Nullable Saves saves) {
-        return new FileSets(disk,
-                store.directory().resolve(HexFormat.of().toHexDigits(group) + suffix), clusterId,
-                group, fileWork, firstNumber, saves);
+    private Path root(long group, HostFile kind) {
+        return store.directory().resolve(HexFormat.of().toHexDigits(group) + kind.suffix());
     }
 
     /** Gives the {@code DirectoryStateMachine} in {@code machine} its saves, before it recovers. Returns null if there is none. */
@@ -36,7 +40,7 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
             return null;
         }
         Saves saves = new Saves(
-                sets(log.group(), SAVES_SUFFIX, random.nextInt(Integer.MAX_VALUE), null), log,
+                sets(log.group(), HostFile.SAVES, random.nextInt(Integer.MAX_VALUE), null), log,
                 setAside());
         state.attach(saves);
         return state;
@@ -44,17 +48,26 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
 
     /** The record of a group's first state. It lies among the saves, so each release deletes it with the group. */
     public FirstStateFile firstState(long group) {
-        return new FirstStateFile(sets(group, SAVES_SUFFIX, 0, null));
+        return new FirstStateFile(
+                GenerationFile.firstState(disk, root(group, HostFile.SAVES), group));
     }
 
     /** The mark of an unfinished restore. Like the {@link #firstState}, it lies among the saves. */
-    public RestoreMark restoreMark(long group) {
-        return new RestoreMark(sets(group, SAVES_SUFFIX, 0, null));
+    public SmallFile restoreMark(long group) {
+        return HostFile.RESTORE_MARK.file(disk, root(group, HostFile.SAVES));
+    }
+
+    /** Deletes the {@link #restoreMark}, durably. Call this before the group runs. Blocks. */
+    public void endRestore(long group) throws IOException {
+        if (restoreMark(group).exists()) {
+            restoreMark(group).delete();
+        }
     }
 
     /** The position of the last save of a group that does not run. Blocks. */
     public Optional<EntryId> lastSave(StoredGroup log) throws IOException {
-        return new Saves(sets(log.group(), SAVES_SUFFIX, 0, null), log, setAside()).storedPosition()
+        return new Saves(sets(log.group(), HostFile.SAVES, 0, null), log, setAside())
+                .storedPosition()
                 .map(AppliedState::last);
     }
 
@@ -72,7 +85,7 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
             throw new IllegalArgumentException("the state machine of group " + group
                     + " returns true from hasFileSnapshots, so isPersistent must return true too");
         }
-        return sets(group, TRANSFERS_SUFFIX, random.nextLong(), saves);
+        return sets(group, HostFile.TRANSFERS, random.nextLong(), saves);
     }
 
     /** The place for files that may be the last copy of some data. */
@@ -87,8 +100,8 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
     public boolean moveAll(SetAside.Folder folder) throws IOException {
         long group = folder.group();
         boolean hasMoved = false;
-        for (String suffix : List.of(SAVES_SUFFIX, TRANSFERS_SUFFIX)) {
-            FileSets sets = sets(group, suffix, 0, null);
+        for (HostFile kind : List.of(HostFile.SAVES, HostFile.TRANSFERS)) {
+            FileSets sets = sets(group, kind, 0, null);
             if (!sets.isEmpty()) {
                 folder.move(sets.root);
                 hasMoved = true;
@@ -111,8 +124,8 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
 
     /** Deletes all snapshots of a group that does not run, durably. Blocks. */
     public void deleteAll(long group) throws IOException {
-        sets(group, SAVES_SUFFIX, 0, null).deleteAll();
-        sets(group, TRANSFERS_SUFFIX, 0, null).deleteAll();
+        sets(group, HostFile.SAVES, 0, null).deleteAll();
+        sets(group, HostFile.TRANSFERS, 0, null).deleteAll();
         store.deleteGroup(group);
     }
 }

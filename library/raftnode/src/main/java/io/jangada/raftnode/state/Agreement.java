@@ -7,6 +7,7 @@ import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.NewerVersionException;
+import io.jangada.raftnode.files.GenerationFile;
 import io.jangada.raftnode.protocol.internal.CommandForm;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.Generations;
@@ -45,7 +46,7 @@ public final class Agreement {
     private record Saved(int range, Stamp stamp) {}
 
     private final Program program;
-    private final AgreementFile file;
+    private final GenerationFile file;
     /** Null before the first command or snapshot. */
     private final AtomicReference<@Nullable Stamp> agreed = new AtomicReference<>();
     /** The content of the file. Guarded by the lock of this object. */
@@ -53,7 +54,7 @@ public final class Agreement {
     /** The last applied stamp, which most commands repeat. Belongs to the thread that applies. */
     private long appliedId;
 
-    public Agreement(Program program, AgreementFile file) {
+    public Agreement(Program program, GenerationFile file) {
         this.program = program;
         this.file = file;
     }
@@ -63,7 +64,7 @@ public final class Agreement {
      * object. Blocks. Throws as {@link #check} does.
      */
     public boolean load(EntryId mark) throws IOException {
-        Optional<Stamp> stored = file.read(mark);
+        Optional<Stamp> stored = Stamp.decode(file.read(mark.term()).orElse(0));
         stored.ifPresent(stamp -> {
             accept(stamp);
             saved = new Saved(Generations.range(mark.term()), stamp);
@@ -196,7 +197,7 @@ public final class Agreement {
             return;
         }
         try {
-            file.write(at, next.stamp());
+            file.replace(at.term(), next.stamp().id());
             saved = next;
         } catch (IOException failed) { // The log reports a disk that fails or is full.
             LOGGER.log(Level.DEBUG,

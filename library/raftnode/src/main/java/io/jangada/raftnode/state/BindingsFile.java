@@ -2,8 +2,9 @@
 package io.jangada.raftnode.state;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.files.TableFile;
 import io.jangada.raftnode.protocol.internal.Binding;
-import io.jangada.raftnode.storage.MirroredFile;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.WalIdentity;
@@ -11,21 +12,11 @@ import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
-/**
- * Stores the {@link Bindings} of all groups, so that many repairs share an fsync. A host that has seen no repair has no file.
- * Thread-safe: a concurrent map, and a lock while it writes.
- */
+/** Stores the {@link Bindings} of all groups. A host that has seen no repair has no file. Thread-safe, like its {@link TableFile}. */
 public final class BindingsFile {
-    /** The name of the file, in the log's directory. */
-    public static final String NAME = "bindings";
-    /** One bad sector must not damage both copies. */
-    private static final int SECTOR_BYTES = 4_096;
-
     /**
      * The bindings of one group.
      *
@@ -54,23 +45,16 @@ public final class BindingsFile {
         }
     }
 
-    private final MirroredFile file;
-    private final Map<Long, Table> tables;
-    /** The content of the file. Written under the lock, read by any thread. */
-    private volatile Map<Long, Table> saved;
+    private final TableFile<Table> file;
 
     /** Reads the file. Blocks. */
     public BindingsFile(Disk disk, Path directory, WalIdentity owner) throws IOException {
-        file = new MirroredFile(disk, directory, NAME, owner, SECTOR_BYTES);
-        saved = file.read(Table::read,
-                "this host cannot tell which of its peers were replaced. First make sure"
-                        + " that the old process or disk of a replaced peer cannot come back into the cluster. Then move"
-                        + " the file away, so that the host can start without it");
-        tables = new ConcurrentHashMap<>(saved);
+        file = new TableFile<>(HostFile.BINDINGS.file(disk, directory), owner, Table::read,
+                Table::write);
     }
 
     Table get(long group) {
-        return tables.getOrDefault(group, Table.EMPTY);
+        return file.rows().getOrDefault(group, Table.EMPTY);
     }
 
     /** Returns the new table. */
@@ -83,7 +67,7 @@ public final class BindingsFile {
     }
 
     private Table update(long group, UnaryOperator<Table> change) {
-        tables.compute(group, (_, before) -> {
+        file.rows().compute(group, (_, before) -> {
             Table next = change.apply(before == null ? Table.EMPTY : before);
             return next.equals(Table.EMPTY) ? null : next;
         });
@@ -92,33 +76,24 @@ public final class BindingsFile {
 
     /** Drops the bindings of a destroyed group, durably. Blocks if it had some. */
     public void delete(long group) throws IOException {
-        tables.remove(group);
+        file.rows().remove(group);
         try {
             save(group);
         } catch (DiskFullException noRoom) {
             // An operator destroys groups to get room. The record of a move binds nobody, so it may wait for the next save.
-            Table left = saved.getOrDefault(group, Table.EMPTY);
+            Table left = file.saved().getOrDefault(group, Table.EMPTY);
             if (left.own().index() != 0 || !left.byMember().isEmpty() || left.isStray()) {
                 throw noRoom;
             }
         }
     }
 
-    /** Makes the table of {@code group} durable. Blocks if it has changed. Each attempt writes a new file, so none repeats a failed fsync. */
+    /** Makes the table of {@code group} durable. Blocks if it has changed. */
     public void save(long group) throws IOException {
-        if (isSaved(group)) {
-            return;
-        }
-        synchronized (this) {
-            if (!isSaved(group)) {
-                Map<Long, Table> all = new HashMap<>(tables);
-                file.write(all, Table::write);
-                saved = all;
-            }
-        }
+        file.save(group);
     }
 
     public boolean isSaved(long group) {
-        return get(group).equals(saved.getOrDefault(group, Table.EMPTY));
+        return file.isSaved(group);
     }
 }

@@ -2,28 +2,19 @@
 package io.jangada.raftnode.state;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.storage.MirroredFile;
+import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.files.TableFile;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.Disk;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Keeps the {@link OwnHistory} of all groups beyond the compaction of their logs. One file has all groups, so that they share an fsync.
- * Thread-safe: a concurrent map, and a lock while it writes.
- */
+/** Keeps the {@link OwnHistory} of all groups beyond the compaction of their logs. Thread-safe, like its {@link TableFile}. */
 public final class HistoryFile {
-    /** The name of the file, in the log's directory. */
-    public static final String NAME = "histories";
     private static final Logger LOGGER = System.getLogger(HistoryFile.class.getName());
-    /** One bad sector must not damage both copies. */
-    private static final int SECTOR_BYTES = 4_096;
 
     /**
      * The history of one log.
@@ -33,18 +24,13 @@ public final class HistoryFile {
      */
     record Row(EntryId at, long number) {}
 
-    private final MirroredFile file;
-    private final Map<Long, Row> rows;
-    /** The content of the file. Written under the lock, read by any thread. */
-    private volatile Map<Long, Row> saved;
+    private final TableFile<Row> file;
 
     /** Reads the file. Blocks. */
     public HistoryFile(Disk disk, Path directory, WalIdentity owner) throws IOException {
-        file = new MirroredFile(disk, directory, NAME, owner, SECTOR_BYTES);
-        saved = file.read(in -> new Row(in.entryId(), in.int64()),
-                "this host cannot tell to which history its logs belong. Move the file away, so that the"
-                        + " host can start without it. Its groups keep their data, and their peers restore the IDs by a repair");
-        rows = new ConcurrentHashMap<>(saved);
+        file = new TableFile<>(HostFile.HISTORIES.file(disk, directory), owner,
+                in -> new Row(in.entryId(), in.int64()),
+                (row, out) -> out.entryId(row.at()).int64(row.number()));
     }
 
     /** Records durably that {@code group} begins a new history after the entry {@code last}. Call it before the group starts. Blocks. */
@@ -54,52 +40,36 @@ public final class HistoryFile {
     }
 
     Optional<Row> get(long group) {
-        return Optional.ofNullable(rows.get(group));
+        return Optional.ofNullable(file.rows().get(group));
     }
 
     void put(long group, Row row) {
-        rows.put(group, row);
+        file.rows().put(group, row);
     }
 
     /** Drops the row of {@code group} with the next save. */
     public void remove(long group) {
-        rows.remove(group);
+        file.rows().remove(group);
     }
 
-    /** Makes the row of {@code group} durable. Blocks if it has changed. Each attempt writes a new file, so none repeats a failed fsync. */
+    /** Makes the row of {@code group} durable. Blocks if it has changed. */
     void save(long group) throws IOException {
-        if (!isSaved(group)) {
-            synchronized (this) {
-                if (!isSaved(group)) {
-                    write();
-                }
-            }
-        }
-    }
-
-    private boolean isSaved(long group) {
-        return get(group).equals(Optional.ofNullable(saved.get(group)));
+        file.save(group);
     }
 
     /** Whether all rows are durable. */
     public boolean isSaved() {
-        return rows.equals(saved);
+        return file.rows().equals(file.saved());
     }
 
     /** Tries to make all rows durable. Blocks if one has changed. */
     public synchronized void maybeSave() {
         try {
             if (!isSaved()) {
-                write();
+                file.write(file.rows());
             }
         } catch (IOException failed) { // The log reports a disk that fails or is full.
             LOGGER.log(Level.DEBUG, "failed to store the history IDs, will retry", failed);
         }
-    }
-
-    private void write() throws IOException {
-        Map<Long, Row> all = new HashMap<>(rows);
-        file.write(all, (row, out) -> out.entryId(row.at()).int64(row.number()));
-        saved = all;
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.raftnode.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.wal.disk.Disk;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
@@ -85,7 +86,7 @@ public record SetAside(Disk disk, Path directory) {
 
     /** The place of a host that keeps its snapshots in {@code snapshotDirectory}. */
     public static SetAside in(Disk disk, Path snapshotDirectory) {
-        return new SetAside(disk, snapshotDirectory.resolve("set-aside"));
+        return new SetAside(disk, HostFile.SET_ASIDE.in(snapshotDirectory));
     }
 
     /** Names an unused folder. It exists once it has a file. */

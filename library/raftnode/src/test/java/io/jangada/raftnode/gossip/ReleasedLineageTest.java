@@ -3,6 +3,8 @@ package io.jangada.raftnode.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.files.TableFile;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.FileDisk;
@@ -35,10 +37,11 @@ class ReleasedLineageTest {
     void readsTheReleasedFile(@TempDir Path directory) throws IOException {
         Files.write(directory.resolve(NAME), HexFormat.of().parseHex(HALF + HALF));
 
-        assertThat(file(directory).read()).isEqualTo(LINEAGES);
+        assertThat(file(directory).rows()).isEqualTo(LINEAGES);
     }
 
-    private static LineageFile file(Path directory) {
-        return new LineageFile(new FileDisk(), directory, new WalIdentity(8, 9));
+    private static TableFile<Lineage> file(Path directory) throws IOException {
+        return new TableFile<>(HostFile.RECOVERIES.file(new FileDisk(), directory),
+                new WalIdentity(8, 9), Lineage::read, Lineage::write);
     }
 }

@@ -8,16 +8,17 @@ import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Lineage;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.Run;
-import io.jangada.raftnode.storage.MirroredFile;
 import io.jangada.wal.WalIdentity;
 import io.jangada.wal.disk.DiskFile;
 import io.jangada.wal.disk.MemoryDisk;
+import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class ValidGenerationsTest {
     private static final Path DIRECTORY = Path.of("/wal");
-    private static final Path FILE = DIRECTORY.resolve(LineageFile.NAME);
+    private static final Path FILE = HostFile.RECOVERIES.in(DIRECTORY);
     private static final Lineage RECOVERED = Lineage.NONE.replacedBy(new Lineage.Recovery(1, 1, 5));
 
     private final MemoryDisk disk = new MemoryDisk();
@@ -67,11 +68,11 @@ class ValidGenerationsTest {
     @Test
     void fileAboveTheLimitIsRefused() throws IOException {
         try (DiskFile file = disk.create(FILE)) {
-            file.preallocate(MirroredFile.BYTES_MAX + 1L);
+            file.preallocate(SmallFile.BYTES_MAX + 1L);
         }
 
         assertThatIOException().isThrownBy(() -> open(1))
-                .withMessageContaining("the limit is " + MirroredFile.BYTES_MAX);
+                .withMessageContaining("the limit is " + SmallFile.BYTES_MAX);
     }
 
     @Test

@@ -14,17 +14,18 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsFileTest {
-    private static final Path PATH = Path.of("/wal/peer-logs");
+    private static final Path WAL = Path.of("/wal");
+    private static final Path PATH = WAL.resolve("peer-logs");
     private static final Map<Long, Map<Long, EntryId>> LOGS = Map.of(2L,
             Map.of(7L, new EntryId(3, 4)));
 
     private final MemoryDisk disk = new MemoryDisk();
-    private final PeerLogsFile file = new PeerLogsFile(disk, PATH);
+    private final PeerLogsFile file = new PeerLogsFile(disk, WAL);
 
     @Test
     void onlyTheDirectoryThatWroteTheLogsReadsThem() throws IOException {
         write();
-        assertThat(new PeerLogsFile(disk.afterCrash(), PATH).read(record(11))).isEqualTo(LOGS);
+        assertThat(new PeerLogsFile(disk.afterCrash(), WAL).read(record(11))).isEqualTo(LOGS);
         assertThat(file.read(record(12))).isEmpty();
     }
 
@@ -50,7 +51,7 @@ class PeerLogsFileTest {
     }
 
     private void write() throws IOException {
-        disk.createDirectories(Path.of("/wal"));
+        disk.createDirectories(WAL);
         file.write(record(11).run(), () -> LOGS);
     }
 

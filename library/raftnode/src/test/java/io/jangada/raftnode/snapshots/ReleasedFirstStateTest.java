@@ -3,6 +3,7 @@ package io.jangada.raftnode.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.files.GenerationFile;
 import io.jangada.wal.disk.FileDisk;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,6 +33,6 @@ class ReleasedFirstStateTest {
     }
 
     private static FirstStateFile file(Path root) {
-        return new FirstStateFile(new FileSets(new FileDisk(), root, 8, 7, Runnable::run, 1, null));
+        return new FirstStateFile(GenerationFile.firstState(new FileDisk(), root, 7));
     }
 }

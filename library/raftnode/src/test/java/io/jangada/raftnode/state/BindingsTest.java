@@ -4,6 +4,7 @@ package io.jangada.raftnode.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
@@ -45,7 +46,7 @@ class BindingsTest {
         bindings.save();
         MemoryDisk after = disk.afterCrash();
 
-        after.zeroSector(DIRECTORY.resolve(BindingsFile.NAME), 0);
+        after.zeroSector(HostFile.BINDINGS.in(DIRECTORY), 0);
 
         assertThat(open(after).of(2)).isEqualTo(new Binding(DEMOTION, 40, 77, true));
         assertThat(open(after).ownLogId()).isEqualTo(40);

@@ -3,7 +3,7 @@ package io.jangada.raftnode.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.files.GenerationFile;
 import io.jangada.raftnode.protocol.internal.CommandForm;
 import io.jangada.raftnode.protocol.internal.Stamp;
 import io.jangada.wal.disk.FileDisk;
@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedAgreementTest {
     private static final byte[] RELEASED = HexFormat.of()
             .parseHex("4a414701000000000000001a00000003f74a4e4680000002c6baf47b");
-    private static final EntryId AT = new EntryId(1_750_000_000_002L, 5);
+    private static final long TERM = 1_750_000_000_002L;
     private static final Stamp STAMP = new Stamp(CommandForm.SESSIONS, 2);
 
     @Test
     void writesTheReleasedFile(@TempDir Path directory) throws IOException {
-        file(directory).write(AT, STAMP);
+        file(directory).replace(TERM, STAMP.id());
 
         assertThat(directory.resolve("1a.agreed")).hasBinaryContent(RELEASED);
     }
@@ -32,11 +32,11 @@ class ReleasedAgreementTest {
     void readsTheReleasedFileOnlyInItsGeneration(@TempDir Path directory) throws IOException {
         Files.write(directory.resolve("1a.agreed"), RELEASED);
 
-        assertThat(file(directory).read(AT)).hasValue(STAMP);
-        assertThat(file(directory).read(new EntryId(2, 5))).isEmpty();
+        assertThat(file(directory).read(TERM)).hasValue(STAMP.id());
+        assertThat(file(directory).read(2)).isEmpty();
     }
 
-    private static AgreementFile file(Path directory) {
-        return new AgreementFile(new FileDisk(), directory, 26);
+    private static GenerationFile file(Path directory) {
+        return GenerationFile.agreement(new FileDisk(), directory, 26);
     }
 }

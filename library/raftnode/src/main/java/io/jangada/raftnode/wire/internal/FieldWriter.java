@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /**
  * Writes fields one after the other, without names or padding. Numbers are big-endian. A collection begins with its count in four bytes.
@@ -94,12 +93,5 @@ public final class FieldWriter {
             target = ByteBuffer.allocate(capacity).put(target.flip());
         }
         return target;
-    }
-
-    /** The CRC-32C of the remaining bytes of {@code content}, whose position stays. */
-    public static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content.duplicate());
-        return (int) crc.getValue();
     }
 }

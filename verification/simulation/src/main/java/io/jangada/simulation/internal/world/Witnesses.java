@@ -4,6 +4,7 @@ package io.jangada.simulation.internal.world;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
+import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.simulation.internal.kit.MemberFiles;
@@ -46,7 +47,7 @@ public final class Witnesses {
 
     private static boolean recordShows(Seat seat, Predicate<Bytes> fact) {
         try (SlotFile file = SlotFile.open(seat.disk().afterCrash(),
-                MemberFiles.LOG.resolve(MemberRecord.FILE), MemberRecord.VERSION,
+                HostFile.MEMBER.in(MemberFiles.LOG), MemberRecord.VERSION,
                 MemberRecord.SLOT_BYTES)) {
             return file.content().filter(fact).isPresent();
         } catch (IOException _) {
