@@ -10,7 +10,6 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raftnode.host.Deferred;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.loops.GuardedFuture;
-import io.jangada.raftnode.state.GroupEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +47,7 @@ public final class RaftNode<R> {
      * @param full whether the state machine waits; initially it does not
      */
     public void stateFull(boolean full) {
-        running.get().inbox().post(new GroupEvent.StateFull(full));
+        running.get().stateFull(full);
     }
 
     /**
@@ -106,7 +105,7 @@ public final class RaftNode<R> {
      * @return true; or false if the group stops on this member before
      */
     public CompletableFuture<Boolean> whenAllKnow(int version) {
-        return running.get().call(result -> new GroupEvent.AwaitVersion(version, result));
+        return running.get().proposals().whenAllKnow(version);
     }
 
     /**
@@ -186,12 +185,12 @@ public final class RaftNode<R> {
             throw new IllegalArgumentException(
                     "leaderPriorities has member id 0, which is not a valid ID");
         }
-        running.whenSet(node -> node.inbox().post(new GroupEvent.PrioritiesSet(copy)));
+        running.whenSet(node -> node.leaderPriorities(copy));
     }
 
     /** Transfers leadership to {@code to}. A follower forwards the request to the leader. */
     public CompletableFuture<TransferResult> transferLeadership(long to) {
-        return running.get().call(result -> new GroupEvent.TransferLeadership(to, result));
+        return running.get().leadership().transfer(to);
     }
 
     /**
@@ -242,7 +241,7 @@ public final class RaftNode<R> {
             throw new IllegalArgumentException(
                     "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
         }
-        return running.get().call(result -> new GroupEvent.CompareMembers(within, result));
+        return running.get().comparisons().request(within);
     }
 
     /**
@@ -254,7 +253,7 @@ public final class RaftNode<R> {
      *     file cannot be written, and with an {@link IllegalStateException} if the group stops or this member has no state yet
      */
     public CompletableFuture<AppliedState> takeSnapshot() {
-        return running.get().snapshots().request();
+        return running.get().compaction().request();
     }
 
     /** The snapshots that this member is making, sending, receiving or restoring; mostly none. This call is cheap, and wakes no group. */
@@ -306,7 +305,7 @@ public final class RaftNode<R> {
 
     /** The complete status of the core; on a leader, with the progress of each member. */
     public CompletableFuture<Status> coreStatus() {
-        return running.get().call(GroupEvent.AskCoreStatus::new);
+        return running.get().coreStatus();
     }
 
     /**
@@ -315,7 +314,7 @@ public final class RaftNode<R> {
      */
     public void addObserver(RaftObserver observer) {
         requireNonNull(observer, "observer");
-        running.whenSet(node -> node.inbox().post(new GroupEvent.AddObserver(observer)));
+        running.whenSet(node -> node.addObserver(observer));
     }
 
     /**

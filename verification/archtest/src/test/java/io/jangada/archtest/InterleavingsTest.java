@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.internal.FairLimit;
 import io.jangada.network.LoopbackHub;
 import io.jangada.network.Network;
-import io.jangada.raft.BasicStatus;
-import io.jangada.raft.Status;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
@@ -26,7 +24,6 @@ import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.reads.QueuedReads;
 import io.jangada.raftnode.repair.Fence;
-import io.jangada.raftnode.state.CoreView;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.wal.disk.Disk;
@@ -37,11 +34,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jetbrains.lincheck.Lincheck;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +74,7 @@ class InterleavingsTest {
     void noStaleReadStaysInItsQueue() {
         explore(() -> {
             AtomicInteger ready = new AtomicInteger();
-            var reads = new QueuedReads(group(), _ -> true, _ -> {}, applyLoop(1),
+            var reads = new QueuedReads(group(), groupLoop(new InPlace(), () -> {}), applyLoop(1),
                     _ -> ready.incrementAndGet(), (_, _) -> {});
             Runnable read = () -> reads.add(new CompletableFuture<>());
             race(read, read);
@@ -87,29 +86,27 @@ class InterleavingsTest {
     void groupStopsOnce() {
         explore(() -> {
             AtomicInteger stops = new AtomicInteger();
-            GroupLoop loop = groupLoop(new InPlace(), _ -> stops.incrementAndGet());
-            Runnable stop = () -> loop.post(new GroupEvent.Stop(null));
+            GroupLoop loop = groupLoop(new InPlace(), stops::incrementAndGet);
+            Runnable stop = () -> loop.stop(null);
             race(stop, stop);
             return stops.get() == 1;
         });
     }
 
     @Test
-    void waitForAVersionEndsAlthoughTheGroupStopsMeanwhile() {
+    void callEndsAlthoughTheGroupStopsMeanwhile() {
         explore(() -> {
-            var call = new GroupEvent.AwaitVersion(2, new CompletableFuture<>());
-            List<GroupEvent.Call> waiting = new ArrayList<>();
+            AtomicBoolean isRefused = new AtomicBoolean();
+            List<Runnable> waiting = new ArrayList<>();
+            Runnable refuse = () -> isRefused.set(true);
             OneAtATime nodeLoop = new OneAtATime();
-            GroupLoop loop = groupLoop(nodeLoop, event -> {
-                if (event instanceof GroupEvent.Call taken) {
-                    waiting.add(taken);
-                } else {
-                    waiting.forEach(GroupEvent.Call::refuse);
-                    nodeLoop.close();
-                }
+            GroupLoop loop = groupLoop(nodeLoop, () -> {
+                waiting.forEach(Runnable::run);
+                nodeLoop.close();
             });
-            race(() -> loop.post(call), () -> loop.post(new GroupEvent.Stop(null)));
-            return call.result().isDone();
+            race(() -> loop.post(new GroupEvent.Call(() -> waiting.add(refuse), refuse)),
+                    () -> loop.stop(null));
+            return isRefused.get();
         });
     }
 
@@ -189,37 +186,48 @@ class InterleavingsTest {
     /* No race here asks the core or the peers, and Lincheck would take long to instrument them. */
     @SuppressWarnings("NullAway")
     private static Group group() {
-        record NoCore(BasicStatus basicStatus, Status status, long term, long leader)
-                implements
-                    CoreView {}
-        return new Group(CONFIG, 1, new NoCore(null, null, 0, 0), AppliedState.NONE, null, null,
-                entry -> entry, () -> 0, (_, _, _) -> Level.TRACE, _ -> {});
+        return new Group(CONFIG, 1, null, 0, AppliedState.NONE, null, null, entry -> entry, () -> 0,
+                (_, _, _) -> Level.TRACE, () -> null);
     }
 
-    private static GroupLoop groupLoop(EventLoop loop, Consumer<GroupEvent> steps) {
-        return new GroupLoop(group(), loop, new TickQueue(loop, () -> 0, 0),
-                new GroupLoop.Engine() {
-                    @Override
-                    public void step(GroupEvent event) {
-                        steps.accept(event);
-                    }
+    private static GroupLoop groupLoop(EventLoop loop, Runnable stopped) {
+        Calls calls = new Calls(stopped);
+        return new GroupLoop(group(), loop, new TickQueue(loop, () -> 0, 0), () -> calls,
+                () -> calls);
+    }
 
-                    @Override
-                    public boolean enqueue(GroupEvent.CoreInput input) {
-                        return true;
-                    }
+    /** A group that only begins calls. */
+    private record Calls(Runnable stopped) implements GroupLoop.Engine, GroupLoop.Parts {
+        @Override
+        public void step(GroupEvent event) {
+            ((GroupEvent.Call) event).begin().run();
+        }
 
-                    @Override
-                    public void stopCore() {}
+        @Override
+        public boolean enqueue(GroupEvent.CoreInput input) {
+            return true;
+        }
 
-                    @Override
-                    public boolean isIdle() {
-                        return true;
-                    }
+        @Override
+        public boolean tick() {
+            return true;
+        }
 
-                    @Override
-                    public void failed(Throwable failure) {}
-                });
+        @Override
+        public boolean isIdle() {
+            return true;
+        }
+
+        @Override
+        public void failed(Throwable failure) {}
+
+        @Override
+        public void stopCore() {}
+
+        @Override
+        public void stop(@Nullable Throwable failure) {
+            stopped.run();
+        }
     }
 
     /** Like a real loop, it runs no two tasks at once, and drops them once it is closed. */

@@ -59,6 +59,9 @@ public final class EntryApplier<R> implements AppliedIndex {
 
         /** The state machine has received {@code change}. */
         void changed(EntryId id, ConfChange change, ConfState result);
+
+        /** The state machine does not get the entry at {@code index}, as configured. */
+        void skipped(long index);
     }
 
     private sealed interface Work {}
@@ -67,7 +70,7 @@ public final class EntryApplier<R> implements AppliedIndex {
 
     private record Restore(ReceivedSnapshot file) implements Work {}
 
-    private record Clear() implements Work {}
+    private record Clear(Runnable then) implements Work {}
 
     private record Wait(long index, Waiter waiter) {}
 
@@ -155,11 +158,12 @@ public final class EntryApplier<R> implements AppliedIndex {
     }
 
     /**
-     * Gives up the state, so that a snapshot of any index replaces it. The apply loop must have no entries. It posts
-     * {@link GroupEvent.StateCleared}.
+     * Gives up the state, so that a snapshot of any index replaces it. The apply loop must have no entries.
+     *
+     * @param then runs on the node loop afterwards
      */
-    public void clear() {
-        work.offer(new Clear());
+    public void clear(Runnable then) {
+        work.offer(new Clear(then));
         wake();
     }
 
@@ -256,7 +260,7 @@ public final class EntryApplier<R> implements AppliedIndex {
                     position = 0;
                 }
                 case Restore(ReceivedSnapshot file) -> restoreNow(file);
-                case Clear() -> clearNow();
+                case Clear(Runnable then) -> clearNow(then);
             }
         }
         flush();
@@ -297,7 +301,7 @@ public final class EntryApplier<R> implements AppliedIndex {
         Envelope.check(logged.data(), logged.id());
         Entry entry = logged;
         if (!logged.data().isEmpty() && skipped.skips(logged.id())) {
-            inbox.post(new GroupEvent.Skipped(logged.index()));
+            answers.skipped(logged.index());
             LOGGER.log(Level.WARNING,
                     "entry skipped, because GroupConfig.skippedEntries lists it group=" + group.id()
                             + " member=" + Long.toHexString(group.memberId()) + " index="
@@ -410,13 +414,13 @@ public final class EntryApplier<R> implements AppliedIndex {
         return Thread.currentThread().equals(applying);
     }
 
-    private void clearNow() {
+    private void clearNow(Runnable then) {
         hasOldState |= applied > 0;
         reached = 0;
         applied = 0;
         skipped.restored(0);
         agreement.clear();
-        inbox.post(new GroupEvent.StateCleared());
+        inbox.post(then);
     }
 
     private void restoreNow(ReceivedSnapshot file) {

@@ -4,10 +4,10 @@ package io.jangada.raftnode.checks;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.StateComparison;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -37,20 +36,25 @@ public final class Comparisons implements GroupPart {
     /** Under load, a member may have applied the next entry before the question reaches it. */
     private static final int ATTEMPTS_MAX = 3;
 
+    private record Call(Duration within, CompletableFuture<StateComparison> result) {
+        void refuse() {
+            result.completeExceptionally(new IllegalStateException(
+                    "cannot compare the members' states: the group has stopped"));
+        }
+    }
+
     private final Group group;
-    private final Consumer<GroupEffect> effects;
     private final Inbox inbox;
     private final Questions questions;
     private final OwnChecksum own;
     private final int version;
     private final boolean isComparable;
-    private final List<GroupEvent.CompareMembers> open = new ArrayList<>(0);
+    private final List<Call> open = new ArrayList<>(0);
 
     /** @param version of this member's program; other versions may write the same state in another way */
-    public Comparisons(Group group, Inbox inbox, Consumer<GroupEffect> effects, Questions questions,
+    public Comparisons(Group group, Inbox inbox, Questions questions,
             OwnChecksum own, int version, boolean isComparable) {
         this.group = group;
-        this.effects = effects;
         this.inbox = inbox;
         this.questions = questions;
         this.own = own;
@@ -61,16 +65,18 @@ public final class Comparisons implements GroupPart {
     /** A leader compares after each of its snapshots. So the cost is at most that of the snapshots. */
     public void snapshotTaken() {
         if (isComparable && group.leads() && group.members().size() > 1 && open.isEmpty()) {
-            begin(new GroupEvent.CompareMembers(AUTOMATIC_WITHIN, new CompletableFuture<>()), 1);
+            begin(new Call(AUTOMATIC_WITHIN, new CompletableFuture<>()), 1);
         }
     }
 
-    /** See {@code RaftNode.compareMembers}. */
-    public void requested(GroupEvent.CompareMembers call) {
-        begin(call, ATTEMPTS_MAX);
+    /** See {@code RaftNode.compareMembers}. Any thread. */
+    public CompletableFuture<StateComparison> request(Duration within) {
+        var call = new Call(within, new GuardedFuture<>());
+        inbox.post(new GroupEvent.Call(() -> begin(call, ATTEMPTS_MAX), call::refuse));
+        return call.result();
     }
 
-    private void begin(GroupEvent.CompareMembers call, int attempts) {
+    private void begin(Call call, int attempts) {
         if (group.status().membership().isKnown()) {
             open.add(call);
             ask(call, group.nanos() + call.within().toNanos(), attempts);
@@ -81,7 +87,7 @@ public final class Comparisons implements GroupPart {
         }
     }
 
-    private void ask(GroupEvent.CompareMembers call, long deadlineNanos, int attempts) {
+    private void ask(Call call, long deadlineNanos, int attempts) {
         long index = group.core().basicStatus().last().index();
         Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - group.nanos()));
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
@@ -93,29 +99,30 @@ public final class Comparisons implements GroupPart {
         }
         CompletableFuture<?> _ = CompletableFuture
                 .allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> inbox.post(new GroupEvent.ChecksumsKnown(call, index, answers,
-                        deadlineNanos, attempts - 1)));
+                .thenRun(() -> inbox.postQuietly(
+                        () -> answered(call, index, answers, deadlineNanos, attempts - 1)));
     }
 
-    public void answered(GroupEvent.ChecksumsKnown known) {
-        boolean isAnyLate = known.answers().values().stream()
+    /** Ends an attempt: all members have answered, or their time is up. */
+    private void answered(Call call, long index, Map<Long, CompletableFuture<AskResult>> answers,
+            long deadlineNanos, int attemptsLeft) {
+        boolean isAnyLate = answers.values().stream()
                 .anyMatch(answer -> answer.join().equals(new AskResult.Answered(Bytes.EMPTY)));
-        StateComparison found = collect(known.index(), known.answers());
-        if (isAnyLate && known.attemptsLeft() > 0 && found.differing().isEmpty()
-                && known.deadlineNanos() - group.nanos() > 0) {
-            ask(known.call(), known.deadlineNanos(), known.attemptsLeft());
+        StateComparison found = collect(index, answers);
+        if (isAnyLate && attemptsLeft > 0 && found.differing().isEmpty()
+                && deadlineNanos - group.nanos() > 0) {
+            ask(call, deadlineNanos, attemptsLeft);
         } else {
             report(found);
-            known.call().result().complete(found);
-            open.removeIf(call -> call.result().isDone());
+            call.result().complete(found);
+            open.removeIf(one -> one.result().isDone());
         }
     }
 
     private CompletableFuture<AskResult> askSelf(long index, Duration left) {
         CompletableFuture<AskResult> answer = answer(index, version)
                 .thenApply(AskResult.Answered::new);
-        effects.accept(
-                new GroupEffect.Schedule(new GroupEvent.OwnChecksumDue(answer), left.toNanos()));
+        inbox.schedule(() -> answer.complete(new AskResult.Unknown()), left.toNanos());
         return answer;
     }
 
@@ -159,7 +166,7 @@ public final class Comparisons implements GroupPart {
                             + group.id() + " index=" + found.index() + " members="
                             + hex(found.differing()));
         }
-        effects.accept(new GroupEffect.Notify(one -> one.membersDiffer(found)));
+        group.tell(one -> one.membersDiffer(found));
     }
 
     static String hex(Collection<Long> members) {
@@ -168,7 +175,7 @@ public final class Comparisons implements GroupPart {
 
     @Override
     public void stop() {
-        open.forEach(GroupEvent.Call::refuse);
+        open.forEach(Call::refuse);
         open.clear();
     }
 }

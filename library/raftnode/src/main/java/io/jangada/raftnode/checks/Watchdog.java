@@ -3,6 +3,7 @@ package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.gossip.Introductions;
+import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
@@ -17,12 +18,13 @@ import io.jangada.raftnode.state.ApplyState;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
+import io.jangada.raftnode.state.Inbox;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Checks the progress of this host's disk and apply loops twice a second. It tells the peers what stalls, so that they give this host no
@@ -33,8 +35,8 @@ public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, 
         Peers peers,
         Introductions introductions, Groups<Watched> groups) {
 
-    /** A group, and its way to get an event without a queue. */
-    public record Watched(Group group, ApplyLoop applyLoop, Consumer<GroupEvent> atOnce) {}
+    /** The parts of a group that the checks concern. */
+    public record Watched(Group group, Inbox inbox, ApplyLoop applyLoop, HandOver handOver) {}
 
     /** Checks until the loop closes. */
     public void watch() {
@@ -54,18 +56,18 @@ public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, 
 
     private void checkGroups(int diskChecks, ApplyWaits waits) {
         Set<Long> stalled = new HashSet<>();
-        List<Consumer<GroupEvent>> handOvers = new ArrayList<>();
+        List<Supplier<CompletableFuture<Boolean>>> handOvers = new ArrayList<>();
         List<Watched> all = groups.all();
         for (Watched node : all) {
             ApplyWaits.Wait wait = waits.of(node.applyLoop());
-            node.atOnce().accept(new GroupEvent.ApplyChecked(wait, all.size() > 1));
+            node.inbox().handle(new GroupEvent.ApplyChecked(wait, all.size() > 1));
             ApplyState state = node.group().status().apply();
             if (!state.works()) {
                 stalled.add(node.group().id());
             }
             if (isHandOverDue(diskChecks)
                     || (state.mustNotLead() && isHandOverDue(wait.checks()))) {
-                handOvers.add(node.atOnce());
+                handOvers.add(node.handOver()::requestNow);
             }
         }
         boolean areAllBlocked = waits.poolChecks() >= ApplyHealth.STALL_CHECKS;

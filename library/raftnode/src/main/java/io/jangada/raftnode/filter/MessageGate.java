@@ -85,7 +85,7 @@ public record MessageGate(ReportedGroup own, Situations situations, Drops drops,
         heard(message);
         if (message instanceof Message.AppendReject reject
                 && !Generations.isPastStart(new EntryId(reject.term(), reject.index()))) {
-            own.inbox().post(new GroupEvent.StartRefused(reject.from(), reject.index()));
+            own.repair().startRefused(reject.from(), reject.index());
         }
         return own.inbox().post(new GroupEvent.Received(message));
     }

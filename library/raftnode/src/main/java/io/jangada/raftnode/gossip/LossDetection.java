@@ -7,6 +7,7 @@ import io.jangada.raft.model.Message;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
@@ -36,8 +37,6 @@ import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.repair.Witnesses;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.state.Inbox;
@@ -102,13 +101,13 @@ public final class LossDetection {
         run = file.saved().run();
     }
 
-    /** Creates the parts for a group that starts. For the thread that starts it. {@code core} must be thread-safe. */
-    public ReportedGroup newGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
-            Consumer<GroupEffect> effects, GroupStorage storage, VotingRight.Start start,
-            Bindings bindings, Supplier<BasicStatus> core) {
+    /** Creates the parts for a group that starts. For the thread that starts it. */
+    public ReportedGroup newGroup(Group group, Inbox inbox, Proposals<?> proposals,
+            GroupStorage storage, VotingRight.Start start, Bindings bindings) {
+        Supplier<BasicStatus> core = group.node()::status;
         LongPredicate hasCommitted = peer -> Generations
                 .isPastStart(ledger.lastReport(peer, group.id()).durable());
-        VotingRight right = new VotingRight(start, () -> group.status().membership(), atOnce,
+        VotingRight right = new VotingRight(start, () -> group.status().membership(), inbox::handle,
                 (level, event, _) -> group.level(level, event), losses, bindings,
                 peers::isAccepted, peer -> witnesses.knowsMissingRun(peer) || peers.isTooOld(peer),
                 scope::covers, new Admission(directory, start, () -> group.status().membership(),
@@ -120,13 +119,13 @@ public final class LossDetection {
         LongPredicate isCommitKnown = peer -> hasCommitted.test(peer)
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
-        var rejoin = new Rejoin(group, effects, bindings);
-        return new ReportedGroup(group, inbox, atOnce, storage, new Acknowledgements(),
+        var rejoin = new Rejoin(group, inbox, proposals, bindings);
+        return new ReportedGroup(group, inbox, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown,
                         peer -> peers.isConnected(peer) && ledger.hasOwnLog(peer, group.id())),
                 new OtherHistories(group, inbox, fence, right, bindings, ledger, witnesses, peers,
                         core),
-                new GroupRepair(group, inbox, effects, fence, right, rejoin, bindings, fileWork));
+                new GroupRepair(group, inbox, fence, right, rejoin, bindings, fileWork));
     }
 
     /** Counts a start of a group. Any thread. */
@@ -254,9 +253,8 @@ public final class LossDetection {
     /** Tells {@code group}, that it has dropped a message of {@code leader}, which may lead another history. Any thread. */
     public void rivalHeard(ReportedGroup group, long leader) {
         Introduction last = peers.introduction(leader);
-        group.inbox().post(new GroupEvent.RivalHeard(
-                new Member(leader, last == null ? List.of() : last.addresses()),
-                witnesses.knewLostRun(leader)));
+        group.rivalHeard(new Member(leader, last == null ? List.of() : last.addresses()),
+                witnesses.knewLostRun(leader));
     }
 
     /** See {@link LossCheck#mayProveLoss}. Any thread. */

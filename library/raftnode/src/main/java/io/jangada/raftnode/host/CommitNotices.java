@@ -3,8 +3,8 @@ package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Laziness;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +35,7 @@ final class CommitNotices {
     }
 
     private final Group group;
-    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
     private final Consumer<Message> out;
     private final Map<Long, Follower> followers = new TreeMap<>();
     /** When the core made the last notice, if it has made no append with entries since. */
@@ -44,9 +44,9 @@ final class CommitNotices {
     private boolean entriesFollowSoon = true;
     private boolean isScheduled;
 
-    CommitNotices(Group group, Consumer<GroupEffect> effects, Consumer<Message> out) {
+    CommitNotices(Group group, Inbox inbox, Consumer<Message> out) {
         this.group = group;
-        this.effects = effects;
+        this.inbox = inbox;
         this.out = out;
     }
 
@@ -89,11 +89,11 @@ final class CommitNotices {
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            effects.accept(new GroupEffect.Schedule(new GroupEvent.CommitNoticesDue(), HELD_NANOS));
+            inbox.schedule(() -> inbox.handle(new GroupEvent.Inspect(this::due)), HELD_NANOS);
         }
     }
 
-    void due() {
+    private void due() {
         isScheduled = false;
         flush();
     }

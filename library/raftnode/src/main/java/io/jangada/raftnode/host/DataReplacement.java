@@ -12,17 +12,17 @@ import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.loops.WorkCount;
+import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.RepairStep;
+import io.jangada.raftnode.snapshots.Compaction;
 import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.status.internal.MemberDetails.Problem;
 import io.jangada.raftnode.storage.SetAside;
@@ -69,6 +69,8 @@ final class DataReplacement implements GroupPart {
     private final GroupRepair repair;
     private final GroupLog log;
     private final Snapshots snapshots;
+    private final Compaction compaction;
+    private final GroupPeers peers;
     private final EntryApplier<?> applier;
     private final ApplyLoop applyLoop;
     private final Files files;
@@ -82,12 +84,14 @@ final class DataReplacement implements GroupPart {
     /** Written by the node loop, read by any thread. */
     private volatile @Nullable GroupProblem problem;
 
-    DataReplacement(GroupRepair repair, GroupLog log, Snapshots snapshots, EntryApplier<?> applier,
-            ApplyLoop applyLoop, Files files) {
+    DataReplacement(GroupRepair repair, GroupLog log, Snapshots snapshots, Compaction compaction,
+            GroupPeers peers, EntryApplier<?> applier, ApplyLoop applyLoop, Files files) {
         group = repair.group();
         this.repair = repair;
         this.log = log;
         this.snapshots = snapshots;
+        this.compaction = compaction;
+        this.peers = peers;
         this.applier = applier;
         this.applyLoop = applyLoop;
         this.files = files;
@@ -120,13 +124,16 @@ final class DataReplacement implements GroupPart {
         if (work == Work.WAITING && group.nanos() - dueNanos >= 0 && isAtRest()
                 && !files.data().isHeld() && isFirstStateShared.isDone()) {
             work = Work.COPYING;
-            snapshots.clear();
+            compaction.clear();
             beginCopy(repair.votingRight().hasData(group.core().basicStatus().last())
                     && !(hasOnlyFirstState() && isFirstStateShared.join()));
         } else if (work == Work.COPIED && isAtRest()) {
             work = Work.CLEARING;
             repair.bindings().keepOnly(group.memberId(), demotion);
-            repair.effects().accept(new GroupEffect.ClearLog());
+            log.clear();
+            group.core().logCleared();
+            peers.logCleared();
+            applier.clear(this::cleared);
         }
     }
 
@@ -140,7 +147,7 @@ final class DataReplacement implements GroupPart {
     private boolean isAtRest() {
         BasicStatus core = group.core().basicStatus();
         return core.applied() == core.hardState().commit() && log.isAtRest()
-                && snapshots.isAtRest();
+                && compaction.isAtRest();
     }
 
     private void beginCopy(boolean hasData) {
@@ -181,10 +188,10 @@ final class DataReplacement implements GroupPart {
 
     /* Any thread. */
     private void ended(@Nullable Exception failure) {
-        repair.inbox().post(new GroupEvent.SetAsideEnded(failure));
+        repair.inbox().post(() -> setAsideEnded(failure));
     }
 
-    void setAsideEnded(@Nullable Exception failure) {
+    private void setAsideEnded(@Nullable Exception failure) {
         if (failure == null) {
             work = Work.COPIED;
             problem = null;
@@ -207,7 +214,7 @@ final class DataReplacement implements GroupPart {
     }
 
     /** Called once the log is empty, and the apply loop has given up the state. */
-    void cleared() {
+    private void cleared() {
         work = Work.DONE;
         dueNanos = group.nanos() + SNAPSHOT_WAIT_MAX.toNanos();
         group.history().clear();

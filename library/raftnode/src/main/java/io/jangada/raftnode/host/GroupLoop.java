@@ -7,55 +7,68 @@ import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The inbox of a group. It brings each event to the node loop, and there to the {@link Engine}. It alone decides when the group ticks, wakes
- * and stops. If the engine throws, this group stops and the node loop goes on. Belongs to the node loop, unless a method says otherwise.
+ * and stops. If an event or a task throws, this group stops and the node loop goes on. Belongs to the node loop, unless a method says otherwise.
  */
 public final class GroupLoop implements Inbox {
-    /** Runs the group. */
+    /** Takes the events. */
     public interface Engine {
         void step(GroupEvent event);
 
-        /** Puts {@code input} into the core's queue, and returns as {@link Inbox#post} does. Any thread. */
+        /** Puts {@code input} into the core's queue, and returns as {@link Inbox#post(GroupEvent)} does. Any thread. */
         boolean enqueue(GroupEvent.CoreInput input);
+    }
 
-        /** Lets the core's next run refuse all that waits in its queues. */
-        void stopCore();
+    /** All that has work in progress. */
+    public interface Parts {
+        /** Lets a tick pass. Returns whether the group may sleep from now on. */
+        boolean tick();
 
-        /** Whether no part of the group waits for a tick. */
+        /** Whether no part waits for a tick. */
         boolean isIdle();
 
         /** Logs why the group stops. Called at most once, by the thread that has met the failure. */
         void failed(Throwable failure);
+
+        /** Lets the core's next run refuse all that waits in its queues. */
+        void stopCore();
+
+        /** Ends the work in progress. Without a failure, the application has asked for the stop. */
+        void stop(@Nullable Throwable failure);
     }
 
     private final Group group;
     private final EventLoop nodeLoop;
     private final TickQueue ticks;
-    private final Engine engine;
+    private final Supplier<Engine> engine;
+    private final Supplier<Parts> parts;
     private final FailureGuard guard;
     private long nextTickNanos;
 
-    public GroupLoop(Group group, EventLoop nodeLoop, TickQueue ticks, Engine engine) {
+    /** The parts need their inbox, so they and the engine come later. They must exist before the first event. */
+    public GroupLoop(Group group, EventLoop nodeLoop, TickQueue ticks, Supplier<Engine> engine,
+            Supplier<Parts> parts) {
         this.group = group;
         this.nodeLoop = nodeLoop;
         this.ticks = ticks;
         this.engine = engine;
+        this.parts = parts;
         guard = new FailureGuard(group::isStopped, this::fail);
     }
 
     @Override
     public boolean post(GroupEvent event) {
         if (event instanceof GroupEvent.CoreInput input) {
-            return engine.enqueue(input);
+            return engine.get().enqueue(input);
         }
-        if (event instanceof GroupEvent.Stop stop) {
-            stop(stop);
-        } else if (event instanceof GroupEvent.Quiet) {
+        if (event instanceof GroupEvent.Quiet) {
             nodeLoop.execute(() -> handle(event));
             if (group.isStopped() && event instanceof GroupEvent.Call call) {
-                call.refuse(); // The node loop may have closed.
+                call.refuse().run(); // The node loop may have closed.
             }
         } else {
             nodeLoop.executeInPlace(() -> handle(event));
@@ -63,12 +76,30 @@ public final class GroupLoop implements Inbox {
         return true;
     }
 
-    /** Gives the group {@code event} at once. */
-    void handle(GroupEvent event) {
+    @Override
+    public void post(Runnable task) {
+        nodeLoop.executeInPlace(() -> {
+            wake();
+            guard.runUnlessStopped(task);
+        });
+    }
+
+    @Override
+    public void postQuietly(Runnable task) {
+        nodeLoop.execute(() -> guard.runUnlessStopped(task));
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayNanos) {
+        nodeLoop.schedule(() -> guard.runUnlessStopped(task), delayNanos);
+    }
+
+    @Override
+    public void handle(GroupEvent event) {
         if (!group.isStopped() || event instanceof GroupEvent.EvenIfStopped) {
             guard.run(() -> step(event));
         } else if (event instanceof GroupEvent.Call call) {
-            call.refuse();
+            call.refuse().run();
         }
     }
 
@@ -76,8 +107,8 @@ public final class GroupLoop implements Inbox {
         if (!(event instanceof GroupEvent.Quiet)) {
             wake();
         }
-        engine.step(event);
-        if (event instanceof GroupEvent.Call && !engine.isIdle()) {
+        engine.get().step(event);
+        if (event instanceof GroupEvent.Call && !parts.get().isIdle()) {
             wake();
         }
     }
@@ -90,18 +121,9 @@ public final class GroupLoop implements Inbox {
         });
     }
 
-    void schedule(GroupEvent event, long delayNanos) {
-        nodeLoop.schedule(() -> handle(event), delayNanos);
-    }
-
     /** Begins to tick. */
     void start() {
         tickAfter(tickNanos(), group.nanos());
-    }
-
-    /** Makes the current tick the last one until an event wakes the group. */
-    void sleep() {
-        group.asleep(true);
     }
 
     private void wake() {
@@ -114,12 +136,14 @@ public final class GroupLoop implements Inbox {
 
     private void tickAfter(long delayNanos, long nowNanos) {
         nextTickNanos = nowNanos + delayNanos;
-        nodeLoop.schedule(() -> ticks.execute(this::tick), delayNanos);
+        nodeLoop.schedule(() -> ticks.execute(() -> guard.runUnlessStopped(this::tick)),
+                delayNanos);
     }
 
     private void tick() {
-        handle(new GroupEvent.Tick());
-        if (!group.status().isAsleep() && !group.isStopped()) {
+        if (parts.get().tick()) {
+            group.asleep(true);
+        } else if (!group.isStopped()) {
             /* After a pause (a stopped process, a suspended machine), the clock continues from now and skips the missed ticks. If they all
              * came at once, this member would campaign before it could hear its leader. */
             long nowNanos = group.nanos();
@@ -131,17 +155,23 @@ public final class GroupLoop implements Inbox {
         return group.config().tick().toNanos();
     }
 
-    /* The core first refuses the calls that still wait in its queues. All other open calls then end as unknown. */
-    private void stop(GroupEvent.Stop stop) {
+    @Override
+    public void fail(Throwable failure) {
+        stop(failure);
+    }
+
+    /** Stops the group for good, unless it is stopping. Without a failure, the application has asked for it. Any thread. */
+    public void stop(@Nullable Throwable failure) {
         if (!group.maybeBeginStop()) {
             return;
         }
-        if (stop.failure() != null) {
-            engine.failed(stop.failure());
+        if (failure != null) {
+            parts.get().failed(failure);
         }
+        // The core first refuses the calls that still wait in its queues. All other open calls then end as unknown.
         nodeLoop.execute(() -> {
-            engine.stopCore();
-            nodeLoop.execute(() -> engine.step(stop));
+            parts.get().stopCore();
+            nodeLoop.execute(() -> parts.get().stop(failure));
         });
     }
 }

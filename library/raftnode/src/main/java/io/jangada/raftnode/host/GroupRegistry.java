@@ -43,12 +43,12 @@ final class GroupRegistry {
     }
 
     void postToAll(GroupEvent event) {
-        groups.values().forEach(node -> node.loop.post(event));
+        groups.values().forEach(node -> node.inbox().post(event));
     }
 
     /** Gives all groups {@code event} at once, without a task for each. Node loop. */
     void handleInAll(GroupEvent event) {
-        groups.values().forEach(node -> node.loop.handle(event));
+        groups.values().forEach(node -> node.inbox().handle(event));
     }
 
     int count() {

@@ -202,7 +202,7 @@ public final class LifeCycle {
 
     /* A group is the child of a split if a state machine gives it a state while it applies a command. */
     private OptionalLong applyingGroup() {
-        return groups.all().stream().filter(node -> node.applier.isApplyingOnThisThread())
+        return groups.all().stream().filter(node -> node.isApplyingOnThisThread())
                 .mapToLong(node -> node.group().id()).findFirst();
     }
 

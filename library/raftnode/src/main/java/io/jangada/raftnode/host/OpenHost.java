@@ -56,7 +56,6 @@ import io.jangada.raftnode.snapshots.SnapshotSlots;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.BindingsFile;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.state.HistoryFile;
 import io.jangada.raftnode.storage.FairScheduler;
@@ -85,7 +84,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -104,7 +103,7 @@ public final class OpenHost {
     private static final long CLOSE_MILLIS = 5_000;
     private static final int SNAPSHOTS_RETAINED = 3;
 
-    /* The parts that all groups share. Only GroupEngine and RunningNode read them from here. */
+    /* The parts that all groups share. Only RunningNode reads them from here. */
     final HostSettings settings;
     final Clock clock;
     final GroupClock suspendableClock;
@@ -215,7 +214,7 @@ public final class OpenHost {
                         groups.view(RunningNode::reads), nodeLoop),
                 nodeLoop, clock,
                 from.version(), this::fail);
-        balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership.next()),
+        balancer = new LeaderBalancer(peers, groups.view(node -> node.leadership().next()),
                 nodeLoop, clock, from.balancesLeaders());
         questions = new Questions(network, nodeLoop, clock, run.nonce());
         data = new GroupData(memberId, writer, walLoop, snapshots, storedMembers,
@@ -269,8 +268,7 @@ public final class OpenHost {
             new SlowDisk(host.writer::forcingNanos, host::diskSlow).watch(nodeLoop);
             new Watchdog(nodeLoop, host.sharedSnapshots.watch(), host.writer.stalls(),
                     host.applyPool, host.peers,
-                    host.introductions, host.groups.view(node -> new Watchdog.Watched(node.group(),
-                            node.applyLoop, node.loop::handle)))
+                    host.introductions, host.groups.view(RunningNode::watched))
                     .watch();
             opened = true;
             return host;
@@ -314,7 +312,7 @@ public final class OpenHost {
         if (node == null) {
             throw new IllegalArgumentException("group " + group + " is not started on this host");
         }
-        return node.proposals.lowestVersion();
+        return node.proposals().lowestVersion();
     }
 
     public int version(long member) {
@@ -378,13 +376,15 @@ public final class OpenHost {
         RunningNode<?> node = groups.get(group);
         if (node == null || node.group().isStopped()) {
             unknownGroups.rowChanged(peer, group);
-        } else if (!node.sleep.isFellowFollower(peer)) {
-            node.loop.handle(new GroupEvent.RowChanged(peer));
+        } else {
+            node.rowChanged(peer);
         }
     }
 
     private void diskSlow(long forceNanos) {
-        groups.postToAll(new GroupEvent.DiskSlow(Duration.ofNanos(forceNanos)));
+        Duration fsync = Duration.ofNanos(forceNanos);
+        groups.all().forEach(node -> node.inbox()
+                .postQuietly(() -> node.group().observers().tell(one -> one.diskSlow(fsync))));
     }
 
     /** Stops all groups after an unexpected failure. The data stays. */
@@ -396,7 +396,7 @@ public final class OpenHost {
                 "a loop failed, the member stops hint=\"an internal thread threw an unexpected exception. Keep the"
                         + " data directory, restart the member, and report the stack trace\"",
                 cause);
-        groups.postToAll(new GroupEvent.Stop(cause));
+        groups.all().forEach(node -> node.inbox().fail(cause));
     }
 
     public CompletableFuture<Void> closeAsync() {
@@ -406,10 +406,11 @@ public final class OpenHost {
         nodeLoop.execute(this::declineLeadership);
         var late = new LateProposals(
                 groups.view(node -> new LateProposals.Leaving(node.group(),
-                        node.leadership.handOver())),
+                        node.leadership().handOver())),
                 questions, nodeLoop, clock, this::stopAll);
         CompletableFuture<?> _ = LeaderDrain
-                .begin(nodeLoop, groups.<Consumer<GroupEvent>>view(node -> node.loop::handle).all())
+                .begin(nodeLoop, groups.<Supplier<CompletableFuture<Boolean>>>view(
+                        node -> node.leadership().handOver()::requestNow).all())
                 .whenComplete((_, _) -> late.await());
         return closed;
     }

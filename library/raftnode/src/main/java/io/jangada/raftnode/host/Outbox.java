@@ -4,13 +4,13 @@ package io.jangada.raftnode.host;
 import io.jangada.network.Network;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.repair.Fence;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.trace.Timeline;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class Outbox implements GroupPart {
     private final Group group;
     private final Network network;
     private final Fence fence;
-    private final Consumer<GroupEffect> effects;
+    private final Snapshots snapshots;
     private final Timeline timeline;
     private final CommitNotices notices;
     private final Predicate<Message> isWithheld;
@@ -30,19 +30,15 @@ final class Outbox implements GroupPart {
     private Message.@Nullable AppendResponse acknowledged;
 
     /** @param isWithheld whether a message is an acknowledgement that its receiver would wrongly count */
-    Outbox(Group group, Consumer<GroupEffect> effects, Network network, Fence fence,
+    Outbox(Group group, Inbox inbox, Network network, Snapshots snapshots, Fence fence,
             Timeline timeline, Predicate<Message> isWithheld) {
         this.group = group;
         this.network = network;
         this.fence = fence;
-        this.effects = effects;
+        this.snapshots = snapshots;
         this.timeline = timeline;
         this.isWithheld = isWithheld;
-        notices = new CommitNotices(group, effects, this::transmit);
-    }
-
-    CommitNotices notices() {
-        return notices;
+        notices = new CommitNotices(group, inbox, this::transmit);
     }
 
     /** Sends {@code messages}, except vote requests, which it returns. */
@@ -100,7 +96,7 @@ final class Outbox implements GroupPart {
     private void transmit(Message message) {
         timeline.sent(message);
         if (message instanceof Message.InstallSnapshot install) {
-            effects.accept(new GroupEffect.SendSnapshot(install));
+            snapshots.send(install);
         } else {
             network.send(group.id(), fence.outgoing(message));
         }

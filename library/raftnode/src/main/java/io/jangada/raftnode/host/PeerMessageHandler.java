@@ -8,7 +8,6 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.creation.NewGroups;
 import io.jangada.raftnode.gossip.Introductions;
 import io.jangada.raftnode.gossip.RecoveryNotices;
@@ -75,7 +74,8 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
             case PeerMessage.PageAnswer answer -> introductions.receive(from, answer);
             case PeerMessage.PagesWanted _ -> introductions.pagesWanted(from);
             case PeerMessage.ProposalsRefused refusal ->
-                post(refusal.group(), new GroupEvent.ForwardRefused(refusal));
+                group(refusal.group())
+                        .ifPresent(node -> node.proposals().forwarded().refused(refusal));
             case PeerMessage.Removed(long group, long index) ->
                 post(group, new GroupEvent.RemovalReported(from, index));
             case PeerMessage.LeaderOffer offer ->
@@ -85,17 +85,13 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
             case PeerMessage.Question question -> questions.receive(from, question, reply);
             case PeerMessage.Answer answer -> questions.receive(from, answer);
             case PeerMessage.ChecksumWanted asked -> {
-                CompletableFuture<?> _ = group(asked.group()).map(
-                        node -> asked.index() == FirstStates.INDEX
-                                ? CompletableFuture.completedFuture(node.firstStates
-                                        .map(FirstStates::answer).orElse(Bytes.EMPTY))
-                                : node.comparisons.answer(asked.index(), asked.programVersion()))
+                CompletableFuture<?> _ = group(asked.group()).map(node -> node.checksum(asked))
                         .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
                                 body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
             }
             case PeerMessage.ChangeWanted asked -> {
                 CompletableFuture<?> _ = group(asked.group())
-                        .map(node -> node.membership.answer(asked.change()))
+                        .map(node -> node.membership().answer(asked.change()))
                         .orElse(CompletableFuture.completedFuture(ChangeAnswer.NOT_HERE))
                         .thenAccept(answer -> reply
                                 .accept(new PeerMessage.Answer(asked.number(), answer.encode())));
@@ -139,7 +135,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     @Override
     public void dropped(long group, Message message) {
         if (message instanceof Message.Propose unsent) {
-            post(group, new GroupEvent.ForwardNotSent(unsent));
+            group(group).ifPresent(node -> node.proposals().forwarded().notSent(unsent));
         }
     }
 
@@ -186,7 +182,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     }
 
     private void post(long group, GroupEvent event) {
-        group(group).ifPresent(node -> node.loop.post(event));
+        group(group).ifPresent(node -> node.inbox().post(event));
     }
 
     private Optional<RunningNode<?>> group(long id) {

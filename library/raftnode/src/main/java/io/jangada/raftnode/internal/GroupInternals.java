@@ -16,7 +16,6 @@ import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.snapshots.WorkingState;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Laziness;
 import io.jangada.raftnode.status.internal.Declaration;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
@@ -108,9 +107,7 @@ public final class GroupInternals {
 
     /** Says whether nobody reads this member's state. The member is not lazy at first. One thread at a time. */
     public void lazy(boolean now) {
-        if (node.group().laziness().lazy(now)) {
-            node.inbox().post(new GroupEvent.LazinessChanged());
-        }
+        node.lazy(now);
     }
 
     /**
@@ -128,7 +125,7 @@ public final class GroupInternals {
 
     /** Lets {@code listener} follow the log until the group stops. */
     public void addLogListener(LogListener listener) {
-        node.inbox().post(new GroupEvent.AddLogListener(listener));
+        node.addLogListener(listener);
     }
 
     /**
@@ -149,7 +146,7 @@ public final class GroupInternals {
      * result is false if this member still leads, and no other member could.
      */
     public CompletableFuture<Boolean> handOver() {
-        return node.call(GroupEvent.StepDown::new);
+        return node.leadership().handOver().request();
     }
 
     /** Empty unless the group has a {@code DirectoryState}. {@code listener} follows its calls from now on. */
@@ -241,7 +238,7 @@ public final class GroupInternals {
 
     /** Lets a new directory vote without the answers of the {@link #missingFounders}. Unlike {@code declareNew}, it ends no loss. */
     public void waiveMissingFounders() {
-        node.inbox().post(new GroupEvent.AdmissionWaived());
+        node.inbox().post(node.reported().votingRight()::waiveAdmission);
     }
 
     /** Whether this member has a loss, so that its state proves nothing. Unlike {@link #hasLostData}, this ends before its promotion. */

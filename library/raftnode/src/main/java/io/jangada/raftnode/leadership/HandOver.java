@@ -1,8 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -22,7 +24,7 @@ public final class HandOver {
     private static final long FORWARDING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
-    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
     private final NextLeader next;
     /** The node loop writes it; any thread reads it. */
     private volatile @Nullable CompletableFuture<Void> open;
@@ -31,9 +33,9 @@ public final class HandOver {
     /** When the last forwarded proposal arrived. The network's threads write it; any thread reads it. */
     private volatile long arrivalNanos;
 
-    HandOver(Group group, Consumer<GroupEffect> effects, NextLeader next) {
+    HandOver(Group group, Inbox inbox, NextLeader next) {
         this.group = group;
-        this.effects = effects;
+        this.inbox = inbox;
         this.next = next;
         arrivalNanos = group.nanos() - FORWARDING_NANOS;
     }
@@ -54,14 +56,31 @@ public final class HandOver {
                 : quietNanos < FORWARDING_NANOS);
     }
 
-    /** Begins a hand-over, unless one is in progress. At its end, {@code result} is false if this member leads and no other member could. */
-    public void request(CompletableFuture<Boolean> result) {
+    /** {@link #begin}, for any thread. */
+    public CompletableFuture<Boolean> request() {
+        return request(inbox::post);
+    }
+
+    /** {@link #begin}, for the host's work on the node loop. The group may be asleep or stopped. */
+    public CompletableFuture<Boolean> requestNow() {
+        return request(inbox::handle);
+    }
+
+    private CompletableFuture<Boolean> request(Consumer<GroupEvent> way) {
+        CompletableFuture<Boolean> result = new GuardedFuture<>();
+        way.accept(new GroupEvent.Call(() -> {
+            var _ = begin().thenAccept(result::complete);
+        }, () -> result.complete(true)));
+        return result;
+    }
+
+    /** Begins a hand-over, unless one is in progress. At its end, the result is false if this member leads and no other member could. */
+    public CompletableFuture<Boolean> begin() {
         if (open == null && !group.isStopped() && group.leads() && next.hasCandidate()) {
-            begin(next.choose());
+            open(next.choose());
         }
         CompletableFuture<Void> end = open == null ? CompletableFuture.completedFuture(null) : open;
-        CompletableFuture<?> _ = end
-                .thenRun(() -> result.complete(!group.leads() || next.hasCandidate()));
+        return end.thenApply(_ -> !group.leads() || next.hasCandidate());
     }
 
     /** Begins a hand-over for a leader whose state machine lags. */
@@ -71,11 +90,11 @@ public final class HandOver {
             LOGGER.log(group.level(Level.WARNING, "the leader hands over"),
                     "the leader hands over, because its state machine lags group="
                             + group.id() + " to=" + Long.toHexString(quicker));
-            begin(quicker);
+            open(quicker);
         }
     }
 
-    private void begin(long to) {
+    private void open(long to) {
         open = new CompletableFuture<>();
         deadlineTick = group.now() + 2L * group.config().electionTimeoutTicks();
         transferTo(to);
@@ -84,7 +103,7 @@ public final class HandOver {
     private void transferTo(long to) {
         target = to;
         if (to != 0) { // The next leader or the deadline shows the result.
-            effects.accept(new GroupEffect.TransferLeader(to, new CompletableFuture<>()));
+            group.node().transferLeader(to, _ -> {});
         }
     }
 

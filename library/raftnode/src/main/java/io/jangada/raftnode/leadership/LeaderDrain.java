@@ -2,12 +2,11 @@
 package io.jangada.raftnode.leadership;
 
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.state.GroupEvent;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the {@link HandOver}s of a host that closes or stalls, a limited number at a time. Each takes an election. Thousands at once would
@@ -20,11 +19,12 @@ public final class LeaderDrain {
     public static final long HOST_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     private final EventLoop nodeLoop;
-    private final Iterator<Consumer<GroupEvent>> waiting;
+    private final Iterator<Supplier<CompletableFuture<Boolean>>> waiting;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private int openCount;
 
-    private LeaderDrain(EventLoop nodeLoop, Iterator<Consumer<GroupEvent>> waiting) {
+    private LeaderDrain(EventLoop nodeLoop,
+            Iterator<Supplier<CompletableFuture<Boolean>>> waiting) {
         this.nodeLoop = nodeLoop;
         this.waiting = waiting;
     }
@@ -32,11 +32,11 @@ public final class LeaderDrain {
     /**
      * Begins the hand-overs. Thread-safe.
      *
-     * @param groups each gives one group an event without a queue
+     * @param groups the {@link HandOver#requestNow} of each
      * @return completes when all have ended, or the time is up
      */
     public static CompletableFuture<Void> begin(EventLoop nodeLoop,
-            List<Consumer<GroupEvent>> groups) {
+            List<Supplier<CompletableFuture<Boolean>>> groups) {
         LeaderDrain drain = new LeaderDrain(nodeLoop, groups.iterator());
         nodeLoop.execute(drain::beginMore);
         return drain.within(HOST_NANOS_MAX, drain.over);
@@ -44,9 +44,7 @@ public final class LeaderDrain {
 
     private void beginMore() {
         while (openCount < OPEN_MAX && waiting.hasNext() && !over.isDone()) {
-            var call = new GroupEvent.StepDown(new CompletableFuture<>());
-            waiting.next().accept(call);
-            CompletableFuture<Void> one = call.result().thenAccept(_ -> {});
+            CompletableFuture<Void> one = waiting.next().get().thenAccept(_ -> {});
             if (!one.isDone()) {
                 openCount++;
                 CompletableFuture<?> _ = within(GROUP_NANOS_MAX, one).thenRunAsync(() -> {

@@ -1,25 +1,26 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.leadership;
 
-import io.jangada.raft.LocalEvent;
+import io.jangada.raft.DropReason;
 import io.jangada.raft.RoleName;
+import io.jangada.raft.TransferOutcome;
 import io.jangada.raftnode.TransferResult;
+import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
-/** All that one group does about its leader beside Raft's own elections. Belongs to the node loop, except the accessors. */
+/** All that one group does about its leader beside Raft's own elections. Belongs to the node loop, except {@link #transfer} and the accessors. */
 public final class Leadership implements GroupPart {
-    private record Transfer(GroupEvent.TransferLeadership call, long deadlineTick) {}
+    private record Transfer(long to, CompletableFuture<TransferResult> result, long deadlineTick) {}
 
     private final Group group;
-    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
     private final Sleep sleep;
     private final FirstElection firstElection;
     private final NextLeader next;
@@ -27,14 +28,14 @@ public final class Leadership implements GroupPart {
     /** The open transfers to a named member. */
     private final List<Transfer> transfers = new ArrayList<>();
 
-    public Leadership(Group group, Inbox inbox, Consumer<GroupEffect> effects, Sleep sleep) {
+    public Leadership(Group group, Inbox inbox, Sleep sleep) {
         this.group = group;
-        this.effects = effects;
+        this.inbox = inbox;
         this.sleep = sleep;
         firstElection = new FirstElection(group.config(), group.memberId(), group.health()::counts,
-                NextLeader.electionOrder(group.id(), group.health()), new CoreEffects());
-        next = new NextLeader(group, inbox);
-        handOver = new HandOver(group, effects, next);
+                NextLeader.electionOrder(group.id(), group.health()), new ElectingCore());
+        next = new NextLeader(group, this::transfer);
+        handOver = new HandOver(group, inbox, next);
     }
 
     public NextLeader next() {
@@ -45,23 +46,38 @@ public final class Leadership implements GroupPart {
         return handOver;
     }
 
-    /** Begins a transfer. It ends when its target leads, or after two election timeouts. */
-    public void transfer(GroupEvent.TransferLeadership call) {
-        transfers.add(new Transfer(call, group.now() + 2L * group.config().electionTimeoutTicks()));
-        effects.accept(new GroupEffect.TransferLeader(call.to(), call.result()));
+    /** Begins a transfer. It ends when {@code to} leads, or after two election timeouts. */
+    public CompletableFuture<TransferResult> transfer(long to) {
+        CompletableFuture<TransferResult> result = new GuardedFuture<>();
+        inbox.post(new GroupEvent.Call(() -> begin(to, result), () -> refuseAsStopped(result)));
+        return result;
+    }
+
+    private void begin(long to, CompletableFuture<TransferResult> result) {
+        transfers.add(
+                new Transfer(to, result, group.now() + 2L * group.config().electionTimeoutTicks()));
+        group.node().transferLeader(to, outcome -> {
+            if (outcome instanceof TransferOutcome.Dropped(DropReason reason, long leader)) {
+                result.complete(new TransferResult.Refused(reason, leader));
+            }
+        });
         endTransfers();
+    }
+
+    private static void refuseAsStopped(CompletableFuture<TransferResult> result) {
+        result.complete(new TransferResult.Refused(DropReason.STOPPED, 0));
     }
 
     private void endTransfers() {
         long leader = group.status().leader();
         for (Transfer open : transfers) {
-            if (open.call().to() == leader) {
-                open.call().result().complete(new TransferResult.Transferred(leader));
+            if (open.to() == leader) {
+                open.result().complete(new TransferResult.Transferred(leader));
             } else if (open.deadlineTick() <= group.now()) {
-                open.call().result().complete(new TransferResult.TimedOut(leader));
+                open.result().complete(new TransferResult.TimedOut(leader));
             }
         }
-        transfers.removeIf(open -> open.call().result().isDone());
+        transfers.removeIf(open -> open.result().isDone());
     }
 
     @Override
@@ -100,15 +116,15 @@ public final class Leadership implements GroupPart {
 
     @Override
     public void stop() {
-        transfers.forEach(open -> open.call().refuse());
+        transfers.forEach(open -> refuseAsStopped(open.result()));
         transfers.clear();
         handOver.stop();
     }
 
-    private final class CoreEffects implements FirstElection.Core {
+    private final class ElectingCore implements FirstElection.Core {
         @Override
         public void campaign() {
-            effects.accept(new GroupEffect.StepCore(new LocalEvent.Campaign()));
+            group.node().campaign();
         }
 
         @Override
@@ -118,7 +134,7 @@ public final class Leadership implements GroupPart {
 
         @Override
         public void tick() {
-            effects.accept(new GroupEffect.TickCore());
+            group.node().tick();
         }
     }
 }

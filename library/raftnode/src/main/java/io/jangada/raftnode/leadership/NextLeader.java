@@ -8,17 +8,16 @@ import io.jangada.raft.tracker.Progress;
 import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.TransferResult;
 import io.jangada.raftnode.peers.PeerHealth;
-import io.jangada.raftnode.state.CoreView;
+import io.jangada.raftnode.state.Core;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
-import io.jangada.raftnode.state.Inbox;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +46,8 @@ public final class NextLeader {
     private static final long REST_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Group group;
-    private final Inbox inbox;
-    private final CoreView core;
+    private final LongFunction<CompletableFuture<TransferResult>> transfer;
+    private final Core core;
     private final PeerHealth health;
     /** The commit index, sampled three times in an election timeout. A transfer has a whole one. */
     private long sampledCommit;
@@ -60,9 +59,9 @@ public final class NextLeader {
     private long restEndNanos;
     private @Nullable Map<Long, Integer> disputedPriorities;
 
-    NextLeader(Group group, Inbox inbox) {
+    NextLeader(Group group, LongFunction<CompletableFuture<TransferResult>> transfer) {
         this.group = group;
-        this.inbox = inbox;
+        this.transfer = transfer;
         core = group.core();
         health = group.health();
         restEndNanos = group.nanos();
@@ -169,10 +168,8 @@ public final class NextLeader {
 
     /** Transfers the leadership to a peer that has accepted an offer. */
     CompletableFuture<TransferResult> giveTo(long peer) {
-        var call = new GroupEvent.TransferLeadership(peer, new CompletableFuture<>());
-        givenAway = call.result();
-        inbox.post(call);
-        return call.result();
+        givenAway = transfer.apply(peer);
+        return givenAway;
     }
 
     /** Records that the leader has other priorities. Returns true only once for this member's current priorities. */

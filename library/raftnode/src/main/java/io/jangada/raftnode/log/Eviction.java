@@ -6,7 +6,7 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.storage.GroupStorage;
 
 /**
- * Evicts the applied entries that no follower waits for, and packs the others (ADR 7). The disk keeps them until the {@link Compaction}.
+ * Evicts the applied entries that no follower waits for, and packs the others (ADR 7). The disk keeps them for their {@link Retention}.
  * Belongs to the node loop.
  */
 final class Eviction {

@@ -3,19 +3,15 @@ package io.jangada.raftnode.log;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.raft.LocalEvent;
 import io.jangada.raft.StorageAppend;
 import io.jangada.raft.StorageApply;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
-import io.jangada.raft.model.Message;
-import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.SnapshotOutOfDateException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
@@ -26,18 +22,13 @@ import io.jangada.raftnode.trace.Timeline;
 import io.jangada.wal.SnapshotMark;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a group, between the core and the log writer. Durable entries go into the storage, and the core learns of them, both in the order
- * in which the core submitted them. {@link Compaction} decides which old entries it removes. Belongs to the node loop, except the methods of
- * {@link WalClient}, which only post events.
+ * The log of a group, between the core and the log writer. Durable entries go into the storage in the order in which the core
+ * submitted them. Belongs to the node loop, except the methods of {@link WalClient}, which only post to the group's inbox.
  */
 public final class GroupLog implements GroupPart, WalClient {
     private static final Logger LOGGER = System.getLogger(GroupLog.class.getName());
@@ -45,26 +36,19 @@ public final class GroupLog implements GroupPart, WalClient {
     public static final int OPEN_MAX = 1_000;
     /** About the memory that an entry takes beyond its encoded size. */
     private static final long ENTRY_BYTES = 16;
-    /** A group that has not used its log for this long frees its memory. */
-    private static final long TRIM_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Group group;
     private final Inbox inbox;
-    private final Consumer<GroupEffect> effects;
     private final GroupStorage storage;
     private final WalWriter writer;
     private final Timeline timeline;
     private final AppliedIndex applier;
-    private final Compaction compaction;
-    private final PageReader pages;
-    private final ReplayGuard replays;
-    private final BooleanSupplier keepsData;
+    private final Retention retention;
     private ArrayDeque<StorageAppend> durable = new ArrayDeque<>(0);
     /** The append whose snapshot the state machine is restoring. */
     private @Nullable StorageAppend restoring;
     /** Null while the log is quiet. */
     private @Nullable Eviction eviction;
-    private boolean isTrimScheduled;
     private long useCount;
     /** The number of submitted appends that are not done. */
     private int openCount;
@@ -73,37 +57,26 @@ public final class GroupLog implements GroupPart, WalClient {
     /** The index up to which the state machine's state is durable. */
     private long durableStateIndex;
 
-    /**
-     * @param limitedToIndex see {@link ReplayGuard}
-     * @param keepsData whether this member waits for a repair, and so must not compact its log
-     */
-    public GroupLog(Group group, Inbox inbox, Consumer<GroupEffect> effects, GroupStorage storage,
-            WalWriter writer, AppliedIndex applier, Timeline timeline,
-            LongSupplier limitedToIndex, BooleanSupplier keepsData) {
-        this.keepsData = keepsData;
+    public GroupLog(Group group, Inbox inbox, GroupStorage storage, WalWriter writer,
+            AppliedIndex applier, Timeline timeline) {
         this.group = group;
         this.inbox = inbox;
-        this.effects = effects;
         this.storage = storage;
         this.writer = writer;
         this.timeline = timeline;
         this.applier = applier;
-        compaction = new Compaction(group, effects, storage, writer.closedBytesMax(),
-                new CatchUps(group.config(), group::nanos, group.health()::isReachable), this::cut);
-        pages = new PageReader(group, inbox, storage, writer.stored(group.id()), compaction);
-        replays = new ReplayGuard(group, compaction, limitedToIndex);
-        storage.pages().readWith(pages::read);
+        retention = new Retention(group, storage, writer.closedBytesMax(),
+                new CatchUps(group.config(), group::nanos, group.health()::isReachable));
+        storage.pages()
+                .readWith(new PageReader(group, inbox, storage, writer.stored(group.id()))::read);
         storage.appliedTo(applier.index());
         durableStateIndex = applier.index();
         group.logBeginsAt(storage.firstIndex());
     }
 
-    public Compaction compaction() {
-        return compaction;
-    }
-
-    public PageReader pages() {
-        return pages;
+    /** Decides which old entries this log keeps. */
+    public Retention retention() {
+        return retention;
     }
 
     /** Whether the log is above its limit on the disk, and memory lacks entries that wait for the state machine. */
@@ -114,11 +87,6 @@ public final class GroupLog implements GroupPart, WalClient {
     @Override
     public void tick(long nowTick) {
         storage.share().join();
-        scheduleTrim();
-        if (nowTick % group.config().electionTimeoutTicks() == 0) {
-            compaction.maybeCompact();
-        }
-        replays.tick(nowTick);
     }
 
     @Override
@@ -126,26 +94,13 @@ public final class GroupLog implements GroupPart, WalClient {
         storage.release();
     }
 
-    /**
-     * Whether the log needs no ticks. Entries that it keeps for a member that is away need none: that member wakes the group when it
-     * returns, and the log writer does when it needs their room.
-     */
     @Override
     public boolean isIdle() {
-        return openCount == 0 && replays.isIdle();
-    }
-
-    /* The group may sleep by then, so this needs a timer and not ticks. */
-    private void scheduleTrim() {
-        if (!isTrimScheduled) {
-            isTrimScheduled = true;
-            effects.accept(new GroupEffect.Schedule(new GroupEvent.TrimDue(), TRIM_NANOS));
-        }
+        return openCount == 0;
     }
 
     /** Frees the log's memory and returns true, unless the group has used the log since the last call. */
     public boolean maybeTrim() {
-        isTrimScheduled = false;
         if (useCount == storage.useCount()) {
             storage.trim();
             eviction = null;
@@ -156,9 +111,6 @@ public final class GroupLog implements GroupPart, WalClient {
         if (eviction != null) {
             eviction.evict();
         }
-        scheduleTrim();
-        // A group may fall asleep right after a member has caught up, before a tick removes the entries that were kept for it.
-        compaction.maybeCompact();
         return false;
     }
 
@@ -173,17 +125,17 @@ public final class GroupLog implements GroupPart, WalClient {
     }
 
     /**
-     * Submits {@code append} to the log writer. If all earlier appends are durable, and this one
-     * has nothing that must be, it is done at once. So a new commit index alone, and a follower's
-     * response to it, neither wait for the disk nor wake another loop.
+     * Submits {@code append} to the log writer, which posts {@link GroupEvent.Saved} once it is durable. Returns true instead if all earlier
+     * appends are durable, and this one has nothing that must be. So a new commit index alone, and a follower's response to it, neither wait
+     * for the disk nor wake another loop.
      *
      * <p>While the disk is full or hangs, the leader repeats its requests. Beyond {@link #OPEN_MAX}
      * open appends, this method drops responses, just as the network may lose them. The last open
      * append will report that all earlier ones are durable.
      */
-    public void submit(StorageAppend append) {
+    public boolean submit(StorageAppend append) {
         if (openCount >= OPEN_MAX && isAnswer(append)) {
-            return;
+            return false;
         }
         if (!append.snapshot().isEmpty()) {
             snapshotIndex = append.snapshot().index();
@@ -192,10 +144,10 @@ public final class GroupLog implements GroupPart, WalClient {
         HardState before = storage.initialState().hardState();
         if (openCount == 1 && !WalWriter.needsForce(append, before)) {
             writer.submitCommit(this, append.hardState());
-            finish(append);
-        } else {
-            writer.submit(this, append);
+            return true;
         }
+        writer.submit(this, append);
+        return false;
     }
 
     /** Whether no write and no read of the log is in progress. */
@@ -209,7 +161,7 @@ public final class GroupLog implements GroupPart, WalClient {
         if (writer.stored(group.id()).lastIndex() > 0 || !storage.durable().equals(EntryId.ZERO)) {
             writer.reset(this, storage.initialState().hardState());
         }
-        compaction.clear();
+        retention.clear();
         eviction = null;
         snapshotIndex = 0;
         durableStateIndex = 0;
@@ -241,17 +193,17 @@ public final class GroupLog implements GroupPart, WalClient {
 
     @Override
     public void diskFull(boolean full) {
-        inbox.post(new GroupEvent.LogFull(full));
+        inbox.post(() -> group.logFull(full));
     }
 
     @Override
     public void holdsLog(long index) {
-        inbox.post(new GroupEvent.SpaceWanted(index));
+        inbox.post(new GroupEvent.CompactionWanted(index));
     }
 
     @Override
     public void unreadable() {
-        inbox.post(new GroupEvent.LogUnreadable());
+        inbox.post(this::rescue);
     }
 
     @Override
@@ -260,45 +212,36 @@ public final class GroupLog implements GroupPart, WalClient {
     }
 
     /** Gives the log writer the entries in memory, and gives up the older ones, which the disk cannot give back. */
-    public void rescue() {
+    private void rescue() {
         group.readFailed();
         long before = storage.firstIndexInMemory() - 1;
         writer.stored(group.id()).supply(LogTail.entriesAfter(storage, before));
-        compaction.force(before);
+        inbox.handle(new GroupEvent.CompactionWanted(before));
     }
 
+    /** Queues durable {@code appends} for {@link #nextDurable}. */
     public void saved(List<StorageAppend> appends) {
         durable.addAll(appends);
-        tellDurable();
     }
 
-    /*
-     * A snapshot is not done before the state machine has restored it. Later appends wait for that.
-     */
-    private void tellDurable() {
-        while (restoring == null && !durable.isEmpty()) {
-            StorageAppend append = durable.remove();
-            if (append.snapshot().isEmpty()) {
-                finish(append);
-            } else {
-                restoring = append;
-                effects.accept(new GroupEffect.RestoreSnapshot(append.snapshot().id()));
-            }
+    /** Removes the oldest durable append; null if there is none. After one with a snapshot, the others wait for {@link #endRestore}. */
+    public @Nullable StorageAppend nextDurable() {
+        StorageAppend next = restoring == null ? durable.poll() : null;
+        if (next != null && !next.snapshot().isEmpty()) {
+            restoring = next;
         }
+        return next;
     }
 
-    /** The snapshot that the state machine is restoring. There must be one. */
-    public Snapshot restoring() {
-        return requireNonNull(restoring).snapshot();
-    }
-
-    public void restored() {
-        finish(requireNonNull(restoring));
+    /** Returns the append whose snapshot the state machine has restored. */
+    public StorageAppend endRestore() {
+        StorageAppend append = requireNonNull(restoring);
         restoring = null;
-        tellDurable();
+        return append;
     }
 
-    private void finish(StorageAppend append) {
+    /** Puts a submitted {@code append} that is done into the storage, from which the core reads. */
+    public void store(StorageAppend append) {
         openCount--;
         if (!append.snapshot().isEmpty()) {
             try {
@@ -310,61 +253,50 @@ public final class GroupLog implements GroupPart, WalClient {
                         e);
             }
             durableStateIndex = append.snapshot().index();
-            moveFirstIndex();
+            group.logBeginsAt(storage.firstIndex());
         }
         if (!append.hardState().isEmpty()) {
             storage.setHardState(append.hardState());
         }
         storage.append(append.entries());
-        for (int i = 0; i < append.responses().size(); i++) {
-            Message response = append.responses().get(i);
-            if (response.to() == group.memberId()) {
-                effects.accept(new GroupEffect.StepCore(new LocalEvent.Released(response)));
-            } else {
-                effects.accept(new GroupEffect.Respond(response));
-            }
-        }
-        append.done().map(GroupEffect.StepCore::new).ifPresent(effects);
     }
 
-    private void moveFirstIndex() {
-        group.logBeginsAt(storage.firstIndex());
-        effects.accept(new GroupEffect.DropSnapshots(storage.firstIndex()));
+    /** Records that the entries of {@code apply} wait for the state machine. */
+    public void applying(StorageApply apply) {
+        storage.applying(apply.entries());
     }
 
-    /** Tells the core and the storage what is applied. Returns whether the log is so full that a snapshot of {@code stateBytes} is due. */
-    public boolean applied(GroupEvent.Applied done, long stateBytes) {
+    /** Records that the state machine has applied {@code done}, up to {@code index}. Returns about the memory that these entries take. */
+    public long applied(List<StorageApply> done, long index) {
         long bytes = 0;
-        for (StorageApply apply : done.applies()) {
-            effects.accept(new GroupEffect.StepCore(apply.done()));
+        for (StorageApply apply : done) {
             storage.applied(apply.entries());
             bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
         }
         if (eviction == null) {
             eviction = new Eviction(group, storage,
-                    done.applies().getFirst().entries().getFirst().index() - 1);
+                    done.getFirst().entries().getFirst().index() - 1);
         }
-        eviction.applied(done.index(), bytes);
-        return compaction.applied(bytes, stateBytes);
+        eviction.applied(index, bytes);
+        return bytes;
     }
 
-    /** Removes old entries, because the state {@code at} is durable. For {@code made}, see {@link Compaction#compact}. */
-    public void stateDurable(AppliedState at, long made) {
+    /** Records that the state {@code at} is durable, so that the log may drop its entries. */
+    public void stateDurable(AppliedState at) {
         durableStateIndex = Math.max(durableStateIndex, at.index());
-        compaction.durable(at, made);
+        retention.durable(at);
     }
 
-    private void cut(SnapshotMark mark) {
-        if (keepsData.getAsBoolean()) {
-            return;
-        }
+    /** Lets the log begin after {@code mark}. Returns false, and does nothing, if a later snapshot is on its way to the disk. */
+    public boolean maybeCompactTo(SnapshotMark mark) {
         if (mark.index() < snapshotIndex) {
-            return; // A snapshot is on its way to the disk, and will remove these entries.
+            return false;
         }
         storage.compact(mark.index());
         writer.mark(this, mark);
-        moveFirstIndex();
+        group.logBeginsAt(storage.firstIndex());
         LOGGER.log(Level.DEBUG, "log compacted group={0,number,#} first={1}", group(),
                 storage.firstIndex());
+        return true;
     }
 }

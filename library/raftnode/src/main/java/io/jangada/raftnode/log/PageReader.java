@@ -13,9 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 
 /** Reads pages of a group's log for its storage, in the background. Belongs to the node loop. */
-public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredGroup stored,
-        Compaction compaction) {
-
+record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredGroup stored) {
     private static final Logger LOGGER = System.getLogger(PageReader.class.getName());
     private static final long PAGE_BYTES_MAX = 4 << 20;
     /** All pages of a group together take at most a quarter of its memory for the log. */
@@ -30,17 +28,22 @@ public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredG
             try {
                 List<Entry> page = stored.read(from, bytes).stream()
                         .filter(entry -> entry.index() < end).toList();
-                inbox.post(new GroupEvent.PageRead(page));
+                inbox.post(() -> loaded(page));
             } catch (IOException failed) {
-                inbox.post(new GroupEvent.PageFailed(from, failed));
+                inbox.post(() -> failed(from, failed));
             } catch (RuntimeException unexpected) {
                 inbox.fail(unexpected);
             }
         });
     }
 
-    /** Handles a read that has failed. A follower can get a snapshot instead, but the state machine cannot go on. */
-    public void failed(long from, IOException failure) {
+    private void loaded(List<Entry> page) {
+        storage.pages().loaded(page);
+        group.node().entriesLoaded();
+    }
+
+    /* A follower can get a snapshot instead, but the state machine cannot go on. */
+    private void failed(long from, IOException failure) {
         long applied = group.core().basicStatus().applied();
         if (from > applied) {
             inbox.fail(failure);
@@ -53,7 +56,7 @@ public record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredG
                         + " WAL, so followers that need them get a snapshot instead. Check the disk\"",
                 failure);
         group.readFailed();
-        compaction.force(applied);
+        inbox.handle(new GroupEvent.CompactionWanted(applied));
         storage.pages().loaded(List.of());
     }
 }

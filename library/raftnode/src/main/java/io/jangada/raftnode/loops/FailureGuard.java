@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /** Runs a group's task on a loop that all groups share. If the task throws, this group stops, and the loop continues. Immutable. */
 public record FailureGuard(BooleanSupplier isStopped, Consumer<Exception> failed) {
-    void runUnlessStopped(Runnable task) {
+    public void runUnlessStopped(Runnable task) {
         if (!isStopped.getAsBoolean()) {
             run(task);
         }

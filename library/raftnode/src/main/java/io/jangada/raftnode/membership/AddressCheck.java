@@ -7,8 +7,6 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.Peers;
-import io.jangada.raftnode.state.GroupEvent;
-import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.Collections;
@@ -34,14 +32,15 @@ final class AddressCheck implements MembershipStep {
     private final Member given;
     private final Claim claim;
     private final Peers peers;
-    private final Inbox inbox;
+    /** Advances the call. Any thread. */
+    private final Runnable resume;
     private @Nullable CompletableFuture<Optional<HostPort>> search;
 
-    AddressCheck(Member given, Claim claim, Peers peers, Inbox inbox) {
+    AddressCheck(Member given, Claim claim, Peers peers, Runnable resume) {
         this.given = given;
         this.claim = claim;
         this.peers = peers;
-        this.inbox = inbox;
+        this.resume = resume;
     }
 
     @Override
@@ -55,7 +54,7 @@ final class AddressCheck implements MembershipStep {
                     Stream.of(given.addresses(), known.working(), known.all()).flatMap(List::stream)
                             .distinct().toList()));
             if (!search.isDone()) {
-                var _ = search.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+                var _ = search.thenRun(resume);
             }
         }
         if (!search.isDone()) {

@@ -3,8 +3,6 @@ package io.jangada.raftnode.membership;
 
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.state.GroupEvent;
-import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.concurrent.CompletableFuture;
@@ -17,19 +15,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentView implements MembershipStep {
     private final Supplier<CompletableFuture<ReadResult>> readIndex;
-    private final Inbox inbox;
+    /** Advances the call. Any thread. */
+    private final Runnable resume;
     private @Nullable CompletableFuture<ReadResult> read;
 
-    CurrentView(Supplier<CompletableFuture<ReadResult>> readIndex, Inbox inbox) {
+    CurrentView(Supplier<CompletableFuture<ReadResult>> readIndex, Runnable resume) {
         this.readIndex = readIndex;
-        this.inbox = inbox;
+        this.resume = resume;
     }
 
     @Override
     public Verdict advance(MembershipView view) {
         if (read == null) {
             read = readIndex.get();
-            var _ = read.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+            var _ = read.thenRun(resume);
         }
         return switch (read.getNow(null)) {
             case null -> MembershipSteps.WAIT;

@@ -12,8 +12,6 @@ import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
-import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
@@ -32,7 +30,8 @@ final class Forwarding implements MembershipStep {
 
     private final ChangeRequest change;
     private final Group group;
-    private final Inbox inbox;
+    /** Advances the call. Any thread. */
+    private final Runnable resume;
     private final Questions questions;
     private @Nullable CompletableFuture<AskResult> asked;
     private long leader;
@@ -41,10 +40,10 @@ final class Forwarding implements MembershipStep {
     private long sentIndex;
     private long lastTick = Long.MAX_VALUE;
 
-    Forwarding(ChangeRequest change, Group group, Inbox inbox, Questions questions) {
+    Forwarding(ChangeRequest change, Group group, Questions questions, Runnable resume) {
         this.change = change;
         this.group = group;
-        this.inbox = inbox;
+        this.resume = resume;
         this.questions = questions;
     }
 
@@ -75,7 +74,7 @@ final class Forwarding implements MembershipStep {
         Duration patience = group.config().proposalTimeout().multipliedBy(PROPOSAL_TIMEOUTS)
                 .plusNanos(Math.clamp(change.within().toNanos(), 0, FOREVER_NANOS));
         CompletableFuture<AskResult> answer = questions.ask(leader, this::message, patience);
-        var _ = answer.thenRun(() -> inbox.post(new GroupEvent.ChangeEnded()));
+        var _ = answer.thenRun(resume);
         return answer;
     }
 

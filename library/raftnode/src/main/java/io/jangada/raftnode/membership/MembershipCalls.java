@@ -1,21 +1,24 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
+import io.jangada.raft.DropReason;
 import io.jangada.raft.Status;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
+import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
@@ -28,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -49,7 +51,8 @@ public final class MembershipCalls implements GroupPart {
 
     private final Group group;
     private final Inbox inbox;
-    private final Consumer<GroupEffect> effects;
+    private final Proposals<?> proposals;
+    private final HandOver handOver;
     private final Peers peers;
     private final Questions questions;
     private final Supplier<CompletableFuture<ReadResult>> readIndex;
@@ -59,12 +62,13 @@ public final class MembershipCalls implements GroupPart {
     /** The result of the last call that has begun to change the voters. */
     private @Nullable CompletableFuture<ChangeResult> voterChange;
 
-    public MembershipCalls(Group group, Inbox inbox, Consumer<GroupEffect> effects, Peers peers,
-            Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex,
+    public MembershipCalls(Group group, Inbox inbox, Proposals<?> proposals, HandOver handOver,
+            Peers peers, Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex,
             Supplier<Optional<String>> snapshotObstacle) {
         this.group = group;
         this.inbox = inbox;
-        this.effects = effects;
+        this.proposals = proposals;
+        this.handOver = handOver;
         this.peers = peers;
         this.questions = questions;
         this.readIndex = readIndex;
@@ -74,15 +78,20 @@ public final class MembershipCalls implements GroupPart {
     /** Begins a call of this member's application. */
     public CompletableFuture<ChangeResult> begin(ChangeRequest change) {
         CompletableFuture<ChangeResult> result = new GuardedFuture<>();
-        inbox.post(new GroupEvent.ChangeMembers(plans(result).ofOwn(change), true, result));
+        post(new OpenCall(new ArrayDeque<>(plans(result).ofOwn(change)), true, result));
         return result;
     }
 
     /** Begins a call that a peer has forwarded. */
     public CompletableFuture<ChangeAnswer> answer(ChangeRequest change) {
         CompletableFuture<ChangeResult> result = new GuardedFuture<>();
-        inbox.post(new GroupEvent.ChangeMembers(plans(result).ofForwarded(change), false, result));
+        post(new OpenCall(new ArrayDeque<>(plans(result).ofForwarded(change)), false, result));
         return result.thenApply(end -> new ChangeAnswer(group.status().membership().index(), end));
+    }
+
+    private void post(OpenCall call) {
+        inbox.post(new GroupEvent.Call(() -> begin(call), () -> call.result().complete(
+                new ChangeResult.Refused(ChangeRefusal.STOPPED, 0, DropReason.STOPPED.name()))));
     }
 
     private MembershipPlans plans(CompletableFuture<ChangeResult> call) {
@@ -101,15 +110,15 @@ public final class MembershipCalls implements GroupPart {
 
     MembershipStep routed(ChangeRequest change, Predicate<MembershipView> waitsForLeader) {
         return new Routing(peers, waitsForLeader, currentView(),
-                new Forwarding(change, group, inbox, questions), proposalTimeoutTicks());
+                new Forwarding(change, group, questions, this::resume), proposalTimeoutTicks());
     }
 
     MembershipStep currentView() {
-        return new CurrentView(readIndex, inbox);
+        return new CurrentView(readIndex, this::resume);
     }
 
     MembershipStep addressChecked(Member member, AddressCheck.Claim claim) {
-        return new AddressCheck(member, claim, peers, inbox);
+        return new AddressCheck(member, claim, peers, this::resume);
     }
 
     /** A step that passes {@code guard}, and proposes the change that {@code change} returns, if any. */
@@ -118,8 +127,19 @@ public final class MembershipCalls implements GroupPart {
         MembershipStep entitled = view -> view.leads()
                 ? guard.advance(view)
                 : MembershipSteps.notLeader(view);
-        return new MembershipSteps.Change(entitled, change, effects,
+        return new MembershipSteps.Change(entitled, change, this::propose,
                 group.config().electionTimeoutTicks());
+    }
+
+    private CompletableFuture<MembershipResult> propose(ConfChange change, MembershipView view) {
+        CompletableFuture<MembershipResult> result = new CompletableFuture<>();
+        if (view.leads()) {
+            proposals.proposeAsLeader(change, result);
+        } else {
+            proposals.propose(change, result);
+        }
+        var _ = result.thenRun(this::resume);
+        return result;
     }
 
     MembershipStep caughtUp(Member member, Duration within) {
@@ -141,7 +161,7 @@ public final class MembershipCalls implements GroupPart {
 
     MembershipStep quorumKept(UnaryOperator<IdSet> votersToCome) {
         return new MembershipSteps.QuorumKept(votersToCome, group.config().electionTimeoutTicks(),
-                effects);
+                group.node());
     }
 
     MembershipStep settled() {
@@ -153,10 +173,10 @@ public final class MembershipCalls implements GroupPart {
     }
 
     MembershipStep handedOver() {
-        return new MembershipSteps.HandedOver(effects);
+        return new MembershipSteps.HandedOver(handOver);
     }
 
-    public void requested(GroupEvent.ChangeMembers call) {
+    private void begin(OpenCall call) {
         dropEnded();
         if (call.isOwn() && open.stream().anyMatch(OpenCall::isOwn)) {
             refuse(call,
@@ -165,21 +185,26 @@ public final class MembershipCalls implements GroupPart {
             refuse(call, OPEN_MAX
                     + " membership changes are already in progress on the leader; retry later");
         } else {
-            open.add(new OpenCall(new ArrayDeque<>(call.steps()), call.isOwn(), call.result()));
+            open.add(call);
             advance();
         }
     }
 
-    private void refuse(GroupEvent.ChangeMembers call, String explanation) {
+    private void refuse(OpenCall call, String explanation) {
         call.result().complete(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
                 group.status().leader(), explanation));
     }
 
-    /** Continues the open calls, after an event for which they may be waiting. */
+    /** Lets the node loop {@link #advance}, because a step has its answer. Any thread. */
+    private void resume() {
+        inbox.post(this::advance);
+    }
+
+    /** Continues the open calls, once the core has taken all that waits for it. Call it after an event for which they may be waiting. */
     public void advance() {
         dropEnded();
         if (!isIdle()) {
-            effects.accept(new GroupEffect.AdvanceMembership());
+            var _ = group.node().fullStatus().thenAccept(this::check);
         }
     }
 
@@ -188,7 +213,7 @@ public final class MembershipCalls implements GroupPart {
     }
 
     /** Checks the current step of each call. The next one gets a new status. */
-    public void check(Status core) {
+    private void check(Status core) {
         dropEnded();
         List.copyOf(open).forEach(call -> check(call, core));
     }

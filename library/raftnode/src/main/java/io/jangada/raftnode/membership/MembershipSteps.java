@@ -2,15 +2,17 @@
 package io.jangada.raftnode.membership;
 
 import io.jangada.raft.DropReason;
+import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.node.Node;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.UnknownCause;
+import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.state.CatchUpRounds;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipStep.Verdict;
 import io.jangada.raftnode.state.MembershipView;
@@ -19,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -98,15 +100,14 @@ final class MembershipSteps {
     static final class QuorumKept implements MembershipStep {
         private final UnaryOperator<IdSet> votersToCome;
         private final long patienceTicks;
-        private final Consumer<GroupEffect> effects;
+        private final Node node;
         private long lastTick = -1;
         private long newIndex;
 
-        QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks,
-                Consumer<GroupEffect> effects) {
+        QuorumKept(UnaryOperator<IdSet> votersToCome, long patienceTicks, Node node) {
             this.votersToCome = votersToCome;
             this.patienceTicks = patienceTicks;
-            this.effects = effects;
+            this.node = node;
         }
 
         @Override
@@ -119,7 +120,7 @@ final class MembershipSteps {
                 newIndex = view.lastIndex() + 1;
             }
             if (view.lastIndex() < newIndex) {
-                effects.accept(new GroupEffect.ProposeEmpty());
+                node.propose(Bytes.EMPTY, _ -> {}); // No state machine gets this entry.
             }
             IdSet now = view.config().incoming();
             IdSet then = votersToCome.apply(now);
@@ -210,7 +211,7 @@ final class MembershipSteps {
     static final class Change implements MembershipStep {
         private final MembershipStep guard;
         private final Function<MembershipView, Optional<ConfChange>> change;
-        private final Consumer<GroupEffect> effects;
+        private final BiFunction<ConfChange, MembershipView, CompletableFuture<MembershipResult>> propose;
         private final long patienceTicks;
         private long lastTick = -1;
         private @Nullable CompletableFuture<MembershipResult> proposed;
@@ -218,10 +219,11 @@ final class MembershipSteps {
         private boolean removesThis;
 
         Change(MembershipStep guard, Function<MembershipView, Optional<ConfChange>> change,
-                Consumer<GroupEffect> effects, long patienceTicks) {
+                BiFunction<ConfChange, MembershipView, CompletableFuture<MembershipResult>> propose,
+                long patienceTicks) {
             this.guard = guard;
             this.change = change;
-            this.effects = effects;
+            this.propose = propose;
             this.patienceTicks = patienceTicks;
         }
 
@@ -237,10 +239,7 @@ final class MembershipSteps {
                         .anyMatch(one -> one.type() == ConfChangeType.REMOVE_NODE
                                 && one.nodeId() == view.member());
                 lastTick = lastTick < 0 ? view.nowTick() + patienceTicks : lastTick;
-                proposed = new CompletableFuture<>();
-                effects.accept(view.leads()
-                        ? new GroupEffect.ProposeAsLeader(wanted.get(), proposed)
-                        : new GroupEffect.ProposeChange(wanted.get(), proposed));
+                proposed = propose.apply(wanted.get(), view);
             }
             if (removesThis && view.isRemoved()) {
                 // The leader may drop this member before it has sent it the commit.
@@ -327,11 +326,11 @@ final class MembershipSteps {
 
     /** Transfers leadership, if this member leads. */
     static final class HandedOver implements MembershipStep {
-        private final Consumer<GroupEffect> effects;
+        private final HandOver handOver;
         private @Nullable CompletableFuture<Boolean> begun;
 
-        HandedOver(Consumer<GroupEffect> effects) {
-            this.effects = effects;
+        HandedOver(HandOver handOver) {
+            this.handOver = handOver;
         }
 
         @Override
@@ -340,8 +339,7 @@ final class MembershipSteps {
                 return NEXT;
             }
             if (begun == null) {
-                begun = new CompletableFuture<>();
-                effects.accept(new GroupEffect.GiveUpLeadership(begun));
+                begun = handOver.begin();
             }
             return begun.isDone()
                     ? refused(ChangeRefusal.LEADS, view,

@@ -13,7 +13,6 @@ import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ProposalsRefused;
 import io.jangada.raftnode.protocol.internal.RefusalReason;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import java.util.List;
@@ -75,7 +74,7 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
      */
     private void tell(long proposer, ProposalsRefused refusal) {
         if (proposer == member) {
-            inbox.post(new GroupEvent.ForwardRefused(refusal));
+            refused(refusal);
         } else {
             network.sendNote(proposer, refusal.encode());
         }
@@ -91,8 +90,12 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
                 : ConfChangeEntries.envelope(ConfChangeEntries.open(entry));
     }
 
-    /** Ends proposals of this member that the leader has refused. */
+    /** Ends proposals of this member that the leader has refused. Any thread. */
     public void refused(ProposalsRefused refusal) {
+        inbox.post(() -> end(refusal));
+    }
+
+    private void end(ProposalsRefused refusal) {
         for (long sequence : refusal.sequences()) {
             switch (refusal.reason()) {
                 case DISK_FULL -> proposals.refuse(sequence, DropReason.DISK_FULL);
@@ -116,14 +119,12 @@ public record Forwarded(long group, long member, Network network, Inbox inbox,
         changes.refuse(sequence, reason);
     }
 
-    /**
-     * Ends this member's proposals in {@code lost}, because there is no connection to the leader.
-     */
-    public void refuse(Message.Propose lost) {
-        lost.entries()
+    /** Ends this member's proposals in {@code unsent}, which the network has certainly not sent. Any thread. */
+    public void notSent(Message.Propose unsent) {
+        inbox.post(() -> unsent.entries()
                 .forEach(entry -> envelope(entry)
                         .filter(one -> Envelope.mayBeOf(one.proposer(), member))
-                        .ifPresent(one -> refuse(one.sequence(), DropReason.NO_LEADER)));
+                        .ifPresent(one -> refuse(one.sequence(), DropReason.NO_LEADER))));
     }
 
     /** Tells the proposer of {@code change}, which may be this member, that this leader's core has refused it. */

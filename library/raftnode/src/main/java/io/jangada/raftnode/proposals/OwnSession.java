@@ -50,7 +50,10 @@ public final class OwnSession implements GroupPart {
     }
 
     private static final class Call {
-        private final GroupEvent.CallOnce request;
+        private final Bytes command;
+        private final int version;
+        private final long deadlineNanos;
+        private final CompletableFuture<ProposalResult<?>> result = new GuardedFuture<>();
         private long session;
         private long number;
         private boolean isProposed;
@@ -58,8 +61,10 @@ public final class OwnSession implements GroupPart {
         private boolean isInDoubt;
         private @Nullable DropReason refusal;
 
-        Call(GroupEvent.CallOnce request) {
-            this.request = request;
+        Call(Bytes command, int version, long deadlineNanos) {
+            this.command = command;
+            this.version = version;
+            this.deadlineNanos = deadlineNanos;
         }
     }
 
@@ -73,22 +78,24 @@ public final class OwnSession implements GroupPart {
     /** See {@code Session.callOnce}. Any thread. */
     public CompletableFuture<ProposalResult<?>> call(Bytes command, int version, Duration within) {
         proposals.checkCall(command);
-        CompletableFuture<ProposalResult<?>> result = new GuardedFuture<>();
+        // The caller may change the array behind its command.
+        Call call = new Call(Bytes.copyOf(command.asByteBuffer()), version,
+                clock.nanos() + within.toNanos());
         if (group.isStopped()) {
-            result.complete(refused(DropReason.STOPPED));
-        } else { // The caller may change the array behind its command.
-            inbox.post(new GroupEvent.CallOnce(Bytes.copyOf(command.asByteBuffer()), version,
-                    clock.nanos() + within.toNanos(), result));
+            call.result.complete(refused(DropReason.STOPPED));
+        } else { // If the group stops now, it may have proposed the command just before.
+            inbox.post(new GroupEvent.Call(() -> begin(call), () -> call.result
+                    .complete(new ProposalResult.Unknown<>(UnknownCause.STOPPED, 0))));
         }
-        return result;
+        return call.result;
     }
 
-    public void requested(GroupEvent.CallOnce request) {
+    private void begin(Call call) {
         if (waiting.size() + numbered.size() >= group.config().limits().pendingProposalsMax()) {
-            request.result().complete(refused(DropReason.OVERLOADED));
+            call.result.complete(refused(DropReason.OVERLOADED));
             return;
         }
-        waiting.add(new Call(request));
+        waiting.add(call);
         advance();
     }
 
@@ -111,22 +118,22 @@ public final class OwnSession implements GroupPart {
     private void attempt(Call call) {
         call.isProposed = true;
         var entry = new SessionCommand.Call(call.session, call.number, numbered.firstKey(),
-                nowMillis(), call.request.command());
-        report(call.number, proposals.propose(entry.encode(), call.request.version()));
+                nowMillis(), call.command);
+        report(call.number, proposals.propose(entry.encode(), call.version));
     }
 
     private void report(long number, CompletableFuture<? extends ProposalResult<?>> attempt) {
         var _ = attempt
-                .thenAccept(result -> inbox.post(new GroupEvent.AttemptEnded(number, result)));
+                .thenAccept(result -> inbox.postQuietly(() -> attemptEnded(number, result)));
     }
 
-    public void attemptEnded(GroupEvent.AttemptEnded attempt) {
-        Call call = numbered.get(attempt.number());
-        if (attempt.number() == OPENING) {
-            openingEnded(attempt.result());
+    private void attemptEnded(long number, ProposalResult<?> result) {
+        Call call = numbered.get(number);
+        if (number == OPENING) {
+            openingEnded(result);
         } else if (call != null) {
             call.isProposed = false;
-            switch (attempt.result()) {
+            switch (result) {
                 case ProposalResult.Applied<?> applied -> answered(call, applied);
                 case ProposalResult.Refused<?> refused when refused.retry() ->
                     call.refusal = refused.reason();
@@ -186,7 +193,7 @@ public final class OwnSession implements GroupPart {
         }
         long nowNanos = clock.nanos();
         for (Call call : all()) {
-            if (nowNanos - call.request.deadlineNanos() >= 0) {
+            if (nowNanos - call.deadlineNanos >= 0) {
                 giveUp(call, obstacle(call));
             } else if (!call.isProposed && numbered.containsKey(call.number)) {
                 attempt(call);
@@ -228,7 +235,7 @@ public final class OwnSession implements GroupPart {
     private void end(Call call, ProposalResult<?> result) {
         waiting.remove(call);
         numbered.remove(call.number);
-        call.request.result().complete(result);
+        call.result.complete(result);
     }
 
     private ProposalResult<?> refused(DropReason reason) {

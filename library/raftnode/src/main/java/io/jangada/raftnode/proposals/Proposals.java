@@ -22,7 +22,7 @@ import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.state.Agreement;
-import io.jangada.raftnode.state.CoreView;
+import io.jangada.raftnode.state.Core;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * This member's commands and changes of membership, from the call to its result. The caller's thread checks a proposal, numbers it, and posts
  * it. The apply loop completes its future, unless the node loop has refused it or given it up.
  *
- * <p>Thread-safe without locks, except {@link #await} and the methods of a {@link GroupPart}, which belong to the node loop.
+ * <p>Thread-safe without locks, except the methods of a {@link GroupPart}, which belong to the node loop.
  *
  * @param <R> the result of a command
  */
@@ -49,6 +49,12 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
     /** After this many answers, the node loop gets the proposals that their callbacks made. So it does not idle during a large batch. */
     private static final int ANSWERS_MAX = 256;
+
+    private record VersionWait(int version, CompletableFuture<Boolean> result) {
+        void refuse() {
+            result.complete(false);
+        }
+    }
 
     private final Group group;
     private final Inbox inbox;
@@ -62,7 +68,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
     private final PendingProposals<MembershipResult> changes;
     private final Forwarded forwarded;
     private final LostProposals lost;
-    private final List<GroupEvent.AwaitVersion> awaited = new ArrayList<>(0);
+    private final List<VersionWait> awaited = new ArrayList<>(0);
     /**
      * The thread on which the apply loop completes futures of this group now. Any thread reads it, but only to compare it with itself, so
      * an outdated value does no harm.
@@ -94,7 +100,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     private static <T> PendingProposals<T> pending(Group group, long firstSequence,
             PendingProposals.Endings<T> endings, LongSupplier premise) {
-        CoreView core = group.core();
+        Core core = group.core();
         return new PendingProposals<>(firstSequence, group.config().limits().pendingProposalsMax(),
                 endings, () -> group.status().leader(), core::term,
                 assumed -> premise.getAsLong() == assumed && core.leader() == group.memberId());
@@ -257,19 +263,28 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
                         new MembershipResult.Changed(id, result)));
     }
 
+    @Override
+    public void skipped(long index) {
+        inbox.post(() -> lost.unseenTo(index));
+    }
+
     /** See {@code RaftHost.lowestVersion}. */
     public int lowestVersion() {
         return Math.max(agreement.version(), versions.lowest(group.members()));
     }
 
     /** See {@code RaftNode.whenAllKnow}. */
-    public void await(GroupEvent.AwaitVersion call) {
-        if (!maybeAnswer(call)) {
-            awaited.add(call);
-        }
+    public CompletableFuture<Boolean> whenAllKnow(int version) {
+        var call = new VersionWait(version, new GuardedFuture<>());
+        inbox.post(new GroupEvent.Call(() -> {
+            if (!maybeAnswer(call)) {
+                awaited.add(call);
+            }
+        }, call::refuse));
+        return call.result();
     }
 
-    private boolean maybeAnswer(GroupEvent.AwaitVersion call) {
+    private boolean maybeAnswer(VersionWait call) {
         if (call.version() <= lowestVersion()) {
             call.result().complete(true);
         }
@@ -314,7 +329,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
     @Override
     public void stop() {
         giveUpAll();
-        awaited.forEach(GroupEvent.Call::refuse);
+        awaited.forEach(VersionWait::refuse);
         awaited.clear();
     }
 

@@ -5,8 +5,6 @@ import io.jangada.raft.DropReason;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +22,6 @@ public final class QueuedReads {
 
     private final Group group;
     private final Inbox inbox;
-    private final Consumer<GroupEffect> effects;
     private final ApplyLoop applyLoop;
     private final long timeoutNanos;
     private final Consumer<CompletableFuture<ReadResult>> ready;
@@ -34,12 +31,11 @@ public final class QueuedReads {
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
     /** @param ready runs on the apply loop */
-    public QueuedReads(Group group, Inbox inbox, Consumer<GroupEffect> effects, ApplyLoop applyLoop,
+    public QueuedReads(Group group, Inbox inbox, ApplyLoop applyLoop,
             Consumer<CompletableFuture<ReadResult>> ready,
             BiConsumer<CompletableFuture<ReadResult>, DropReason> refused) {
         this.group = group;
         this.inbox = inbox;
-        this.effects = effects;
         this.applyLoop = applyLoop;
         this.ready = ready;
         this.refused = refused;
@@ -67,17 +63,12 @@ public final class QueuedReads {
 
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
-            inbox.post(new GroupEvent.StaleReadQueued());
+            inbox.postQuietly(() -> inbox.schedule(this::expire, timeoutNanos));
         }
     }
 
-    /** Node loop. */
-    public void startTimer() {
-        effects.accept(new GroupEffect.Schedule(new GroupEvent.StaleReadsDue(), timeoutNanos));
-    }
-
     /** Refuses the reads whose time is up. Node loop. */
-    public void expire() {
+    private void expire() {
         long nowNanos = group.nanos();
         for (Queued late = queue.peek(); late != null
                 && late.deadlineNanos() - nowNanos <= 0; late = queue.peek()) {
@@ -86,8 +77,7 @@ public final class QueuedReads {
         }
         Queued first = queue.peek();
         if (first != null) {
-            effects.accept(new GroupEffect.Schedule(new GroupEvent.StaleReadsDue(),
-                    Math.max(0, first.deadlineNanos() - nowNanos)));
+            inbox.schedule(this::expire, Math.max(0, first.deadlineNanos() - nowNanos));
             return;
         }
         isTimerSet.set(false);

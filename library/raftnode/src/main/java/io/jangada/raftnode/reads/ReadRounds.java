@@ -6,15 +6,13 @@ import io.jangada.raft.ReadState;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.state.AppliedIndex;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
-import io.jangada.raftnode.state.Inbox;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -90,8 +88,8 @@ final class ReadRounds {
         }
     }
 
-    private final Consumer<GroupEffect> effects;
-    private final Inbox inbox;
+    private final Executor nodeLoop;
+    private final Consumer<Bytes> askCore;
     private final AppliedIndex applied;
     private final long run;
     private final int countMax;
@@ -108,14 +106,15 @@ final class ReadRounds {
     /**
      * Starts without reads.
      *
+     * @param askCore requests a read index under a context
      * @param run a random number for this run of the member, so that it ignores answers to an
      *     earlier run
      * @param retryTicks the number of ticks after which a round repeats its request
      */
-    ReadRounds(Inbox inbox, Consumer<GroupEffect> effects, AppliedIndex applied, long run,
+    ReadRounds(Executor nodeLoop, Consumer<Bytes> askCore, AppliedIndex applied, long run,
             int countMax, long retryTicks) {
-        this.inbox = inbox;
-        this.effects = effects;
+        this.nodeLoop = nodeLoop;
+        this.askCore = askCore;
         this.applied = applied;
         this.run = run;
         this.countMax = countMax;
@@ -140,12 +139,12 @@ final class ReadRounds {
                 .whenComplete((_, _) -> count.decrementAndGet());
         waiting.offer(read);
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            inbox.post(new GroupEvent.ReadsQueued());
+            nodeLoop.execute(this::begin);
         }
     }
 
     /** Begins a round for the reads that wait, unless one is in progress. */
-    void begin() {
+    private void begin() {
         scheduled.set(false);
         if (round == null && !waiting.isEmpty()) {
             round = new Round(takeWaiting(), ++rounds);
@@ -164,7 +163,7 @@ final class ReadRounds {
     private void ask(Round current) {
         current.asked = true;
         current.askedTick = tick;
-        effects.accept(new GroupEffect.ReadIndex(context(current)));
+        askCore.accept(context(current));
     }
 
     private Bytes context(Round current) {

@@ -2,6 +2,7 @@
 package io.jangada.raftnode.reads;
 
 import io.jangada.raft.DropReason;
+import io.jangada.raft.ReadOutcome;
 import io.jangada.raft.ReadState;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.Storage;
@@ -14,7 +15,6 @@ import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,16 +73,16 @@ public final class Reads implements GroupPart {
      * @param run a random number for this start of the group
      * @param hasLoss whether this member has lost data, so that its state proves nothing; thread-safe
      */
-    public Reads(Group group, Inbox inbox, Consumer<GroupEffect> effects, ApplyLoop applyLoop,
+    public Reads(Group group, Inbox inbox, ApplyLoop applyLoop,
             Storage storage, AppliedIndex applier, GroupClock clock, long run,
             BooleanSupplier hasLoss) {
         this.hasLoss = hasLoss;
         this.group = group;
         this.inbox = inbox;
         this.applyLoop = applyLoop;
-        queued = new QueuedReads(group, inbox, effects, applyLoop, this::permit, this::refuse);
+        queued = new QueuedReads(group, inbox, applyLoop, this::permit, this::refuse);
         this.storage = storage;
-        rounds = new ReadRounds(inbox, effects, applier, run,
+        rounds = new ReadRounds(inbox::post, this::askCore, applier, run,
                 group.config().limits().pendingReadsMax(),
                 group.ticksIn(RETRY_NANOS));
         this.applier = applier;
@@ -236,12 +235,13 @@ public final class Reads implements GroupPart {
         if (applier.index() >= index) {
             queued.add(permit);
         } else {
-            inbox.post(new GroupEvent.ReadAtIndex(index, group.status().leader(), permit));
+            inbox.post(new GroupEvent.Call(() -> waitFor(index, permit),
+                    () -> refuse(permit, DropReason.STOPPED)));
         }
     }
 
     /** Lets a stale read wait until {@code index} is applied. */
-    public void waitFor(long index, CompletableFuture<ReadResult> permit) {
+    private void waitFor(long index, CompletableFuture<ReadResult> permit) {
         Waiting added = new Waiting(this, permit, group.status().requestTick() + timeoutTicks);
         waiting.add(added);
         applier.await(index, added);
@@ -268,6 +268,7 @@ public final class Reads implements GroupPart {
     /** Refuses the reads that have timed out. */
     @Override
     public void tick(long nowTick) {
+        long _ = clock.nanos(); // Notices a suspension of the machine before somebody can set the wall clock.
         rounds.tick(group.status().requestTick(), group.status().leader());
         boolean isAnyLate = false;
         while (!waiting.isEmpty() && (waiting.getFirst().permit().isDone()
@@ -306,13 +307,12 @@ public final class Reads implements GroupPart {
         }
     }
 
-    /** Begins a round for the linearizable reads that wait. */
-    public void beginRound() {
-        rounds.begin();
-    }
-
-    public QueuedReads queued() {
-        return queued;
+    private void askCore(Bytes context) {
+        group.node().readIndex(context, outcome -> {
+            if (outcome instanceof ReadOutcome.Dropped dropped) {
+                dropped(context, dropped.reason());
+            }
+        });
     }
 
     /** Takes the index that a quorum has confirmed. */

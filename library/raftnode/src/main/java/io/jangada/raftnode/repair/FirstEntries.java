@@ -5,7 +5,6 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.protocol.internal.Electorate;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import java.util.Collection;
 import java.util.HashMap;
@@ -68,7 +67,7 @@ public final class FirstEntries {
             verdicts.put(peer, own.equals(voters) ? Verdict.SAME : Verdict.OTHER);
         }
         if (wasAskedAgain) {
-            inbox.post(new GroupEvent.ReportChanged());
+            inbox.post(group::announce);
         }
     }
 
@@ -144,7 +143,7 @@ public final class FirstEntries {
     public void maybeAskAgain(long leader) {
         if (right.hasAnswerOf(leader)
                 && verdicts.putIfAbsent(leader, Verdict.ASKED_AGAIN) == null) {
-            inbox.post(new GroupEvent.ReportChanged());
+            inbox.post(group::announce);
         }
     }
 

@@ -4,15 +4,16 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.LeftBehindException;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.GroupReport;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
@@ -22,7 +23,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * The part of a group that repairs its members: this member after a loss, and the peers while it leads. Belongs to the node loop.
@@ -30,9 +30,9 @@ import java.util.function.Consumer;
  * @param rejoin repairs the peers
  * @param fileWork runs the tasks that write files
  */
-public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effects, Fence fence,
+public record GroupRepair(Group group, Inbox inbox, Fence fence,
         VotingRight votingRight, Rejoin rejoin, Bindings bindings,
-        Executor fileWork) implements GroupPart {
+        Executor fileWork) implements GroupPart, Snapshots.Repair {
 
     private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -54,12 +54,38 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         }
     }
 
-    /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. */
+    /** Lets this leader hear a refusal by {@link FirstEntries}. The core ignores one for an index that the peer has acknowledged before. Any thread. */
     public void startRefused(long peer, long index) {
-        Progress progress = group.core().status().progress().get(peer);
-        if (progress != null && index > 0 && progress.match() == index) {
-            effects.accept(new GroupEffect.StepCore(new LocalEvent.PeerForgot(peer)));
+        inbox.post(() -> {
+            Progress progress = group.core().status().progress().get(peer);
+            if (progress != null && index > 0 && progress.match() == index) {
+                group.node().step(new LocalEvent.PeerForgot(peer));
+            }
+        });
+    }
+
+    /** Lets the group follow the {@link VotingRight}. */
+    public void votingRightChanged(boolean votes) {
+        group.votingRightChanged(votes);
+        // A member that keeps its data no longer hears its leader, so it must refuse requests instead of forwarding them.
+        if (votingRight.hasData(group.core().basicStatus().last()) && keepsData()) {
+            group.node().forgetLeader();
         }
+    }
+
+    @Override
+    public boolean keepsData() {
+        return votingRight.step().hasOldLog();
+    }
+
+    @Override
+    public boolean admits(Snapshot snapshot) {
+        return votingRight.admits(snapshot);
+    }
+
+    /** Stops the group if the {@link Fence} rules its log out. Any thread. */
+    public void maybeFence() {
+        fence.verdict(group.node().status().last()).ifPresent(inbox::fail);
     }
 
     /** Takes this member's binding from the answer of {@code peer}, whose log is durable up to {@code peerLog}. */
@@ -89,23 +115,16 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
         fileWork.execute(() -> {
             try {
                 bindings.save();
-                inbox.post(new GroupEvent.BindingsSaved(token, true));
+                inbox.post(() -> votingRight.bindingsSaved(token));
             } catch (IOException failed) {
                 Level level = failed instanceof DiskFullException ? Level.DEBUG : Level.WARNING; // The log reports a full disk.
                 LOGGER.log(group.level(level, "cannot record the repair of a member on disk"),
                         "cannot record the repair of a member on disk; retrying every second group="
                                 + group.id() + " error=" + failed);
-                inbox.post(new GroupEvent.BindingsSaved(token, false));
+                inbox.post(() -> inbox.schedule(() -> inbox.handle(new GroupEvent.BindingClaimed()),
+                        RETRY_NANOS));
             }
         });
-    }
-
-    public void bindingsSaved(GroupEvent.BindingsSaved attempt) {
-        if (attempt.isDurable()) {
-            votingRight.bindingsSaved(attempt.token());
-        } else {
-            effects.accept(new GroupEffect.Schedule(new GroupEvent.BindingsDue(), RETRY_NANOS));
-        }
     }
 
     @Override
@@ -129,7 +148,7 @@ public record GroupRepair(Group group, Inbox inbox, Consumer<GroupEffect> effect
      *
      * @param knewLostRun whether that leader has named a run that this member has lost
      */
-    public void rivalHeard(Member leader, boolean knewLostRun) {
+    void rivalHeard(Member leader, boolean knewLostRun) {
         if (knewLostRun && ownBinding().equals(Binding.NONE)) {
             votingRight.lost(
                     "this member used to run on a different data directory, according to the group's leader %x"

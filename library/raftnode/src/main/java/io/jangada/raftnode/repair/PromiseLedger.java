@@ -200,8 +200,8 @@ public final class PromiseLedger {
         }
         accepted.put(peer, report.run());
         heard.put(peer, new Heard(report.run(), clock.nanos()));
-        withLoss(report).forEach(group -> group.atOnce()
-                .accept(new GroupEvent.LossReported(peer, report.about(group.id()))));
+        withLoss(report).forEach(group -> group.inbox()
+                .handle(new GroupEvent.LossReported(peer, report.about(group.id()))));
         if (keepsRun) {
             answer(peer, report, reply);
         } else if (!file.isFull()) {

@@ -7,20 +7,20 @@ import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.MembershipResult;
+import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.RepairEntries;
 import io.jangada.raftnode.protocol.internal.Report.Loss;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.CatchUpRounds;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,16 +34,18 @@ public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
 
     private final Group group;
-    private final Consumer<GroupEffect> effects;
+    private final Inbox inbox;
+    private final Proposals<?> proposals;
     private final Bindings bindings;
     private final StuckElection stuck;
     /** By member, the rounds of those that wait for their promotion. */
     private final Map<Long, CatchUpRounds> rounds = new HashMap<>();
     private @Nullable CompletableFuture<MembershipResult> lastChange;
 
-    public Rejoin(Group group, Consumer<GroupEffect> effects, Bindings bindings) {
+    public Rejoin(Group group, Inbox inbox, Proposals<?> proposals, Bindings bindings) {
         this.group = group;
-        this.effects = effects;
+        this.inbox = inbox;
+        this.proposals = proposals;
         this.bindings = bindings;
         stuck = new StuckElection(group);
     }
@@ -92,7 +94,7 @@ public final class Rejoin {
         for (ConfChangeSingle one : change.changes()) {
             rounds.remove(one.nodeId());
             if (group.leads() && bindings.of(one.nodeId()).logId() == id.index()) {
-                effects.accept(new GroupEffect.StepCore(new LocalEvent.PeerForgot(one.nodeId())));
+                group.node().step(new LocalEvent.PeerForgot(one.nodeId()));
             }
         }
     }
@@ -149,6 +151,7 @@ public final class Rejoin {
                 "repairing a member that lost data group={0,number,#} member={1} step={2}",
                 group.id(), Long.toHexString(step.nodeId()), step.type());
         lastChange = new CompletableFuture<>();
-        effects.accept(new GroupEffect.ProposeAsLeader(change, lastChange));
+        proposals.proposeAsLeader(change, lastChange);
+        var _ = lastChange.thenRun(() -> inbox.post(group::changeEnded));
     }
 }

@@ -3,25 +3,23 @@ package io.jangada.raftnode.repair;
 
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AlreadyBegunException;
+import io.jangada.raftnode.Member;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.SkippedEntries;
 import io.jangada.raftnode.storage.GroupStorage;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * A group as the host's reports see it: what this member tells its peers, and checks in their reports. Belongs to the node loop; any thread
  * may call the accessors.
  *
- * @param atOnce gives the group an event without a queue
  * @param acknowledgements collects the promises of peers
  */
-public record ReportedGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnce,
+public record ReportedGroup(Group group, Inbox inbox,
         GroupStorage storage, Acknowledgements acknowledgements, FirstEntries firstEntries,
         OtherHistories otherHistories, GroupRepair repair) {
 
@@ -59,6 +57,17 @@ public record ReportedGroup(Group group, Inbox inbox, Consumer<GroupEvent> atOnc
     /** Whether {@code promise} was made in an earlier generation of the group. */
     boolean isOutdated(EntryId promise) {
         return !fence().isOwn(promise) && promise.term() < storage.durable().term();
+    }
+
+    /** Handles a leader that this member does not follow: it is on its own in the group, or their history IDs differ. Any thread. */
+    public void rivalHeard(Member leader, boolean knewLostRun) {
+        inbox.postQuietly(() -> {
+            if (votingRight().isOnItsOwn()) {
+                repair.rivalHeard(leader, knewLostRun);
+            } else {
+                otherHistories.leaderHeard(leader);
+            }
+        });
     }
 
     /**

@@ -306,12 +306,12 @@ public final class VotingRight {
                 wasUnderRepair = true;
                 bindings.claim(binding);
                 state = State.REPAIRED;
-                events.accept(new GroupEvent.BindingsDue());
+                events.accept(new GroupEvent.BindingClaimed());
             }
         } else if (binding.logId() > bindings.ownLogId()) {
             if (OlderBindings.hasPassed(binding, storedBinding, startIndex)) {
                 bindings.claim(binding);
-                events.accept(new GroupEvent.BindingsDue());
+                events.accept(new GroupEvent.BindingClaimed());
             } else {
                 superseded();
                 lost("log entry " + binding.logId()

@@ -29,6 +29,10 @@ final class FailedAttempts {
         stateReason = null;
     }
 
+    boolean hasStateFailed() {
+        return stateReason != null;
+    }
+
     /** The state is durable, but its copy for another member has failed. */
     void copyFailed(Exception failure) {
         forPeer = new ForPeer(reason(failure), clock.nanos());

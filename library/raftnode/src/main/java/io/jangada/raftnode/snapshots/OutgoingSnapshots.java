@@ -3,15 +3,12 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.network.Network;
 import io.jangada.network.SnapshotSource;
-import io.jangada.raft.LocalEvent;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.SendableSnapshot;
 import java.io.IOException;
@@ -42,7 +39,6 @@ final class OutgoingSnapshots {
 
     private final Group group;
     private final Inbox inbox;
-    private final Consumer<GroupEffect> effects;
     private final Network network;
     private final Executor background;
     private final Meters meters;
@@ -55,12 +51,12 @@ final class OutgoingSnapshots {
     /** Runs when no member waits for the newest snapshot any more; null if that snapshot stays. */
     private @Nullable Runnable whenDelivered;
     private boolean isStreamWanted;
+    private boolean hasReadFailed;
 
-    OutgoingSnapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Network network,
+    OutgoingSnapshots(Group group, Inbox inbox, Network network,
             Executor background, Meters meters) {
         this.group = group;
         this.inbox = inbox;
-        this.effects = effects;
         this.network = network;
         this.background = background;
         this.meters = meters;
@@ -75,6 +71,15 @@ final class OutgoingSnapshots {
     /** Whether the next snapshot must be a stream, because a member has refused files. */
     boolean isStreamWanted() {
         return isStreamWanted;
+    }
+
+    /** Whether a transfer has failed to read a snapshot since {@link #forgetFailedRead}. */
+    boolean hasReadFailed() {
+        return hasReadFailed;
+    }
+
+    void forgetFailedRead() {
+        hasReadFailed = false;
     }
 
     /** Offers {@code next} from now on; null if the next request must make a new snapshot. */
@@ -99,22 +104,20 @@ final class OutgoingSnapshots {
 
     /* A receiver keeps its part for the same time. */
     private void forgetWhenUnused(OutgoingFiles files) {
-        effects.accept(new GroupEffect.Schedule(new GroupEvent.SnapshotAged(files, offerCount),
-                PartialSnapshot.KEEP.toNanos()));
+        long offersBefore = offerCount;
+        inbox.schedule(() -> {
+            if (files.equals(newest) && (offerCount != offersBefore || files.isBeingSent())) {
+                forgetWhenUnused(files);
+            } else {
+                forget(files);
+            }
+        }, PartialSnapshot.KEEP.toNanos());
     }
 
-    void aged(GroupEvent.SnapshotAged aged) {
-        if (newest instanceof OutgoingFiles files && files.equals(aged.files())
-                && (offerCount != aged.offer() || files.isBeingSent())) {
-            forgetWhenUnused(files);
-        } else {
-            forget(aged.files());
-        }
-    }
-
-    void notRead(GroupEvent.SnapshotNotRead failed) {
-        isStreamWanted |= failed.failure() instanceof StreamWantedException;
-        forget(failed.snapshot());
+    private void notRead(SendableSnapshot snapshot, IOException failure) {
+        hasReadFailed = true;
+        isStreamWanted |= failure instanceof StreamWantedException;
+        forget(snapshot);
     }
 
     private void forget(SendableSnapshot snapshot) {
@@ -152,8 +155,7 @@ final class OutgoingSnapshots {
                 ? Level.DEBUG
                 : group.level(Level.INFO, "sending snapshot");
         background.execute(() -> transfer(level, snapshot, message,
-                delivered -> inbox.post(new GroupEvent.SnapshotSent(peer, snapshot, offer.number(),
-                        pauseNanos, delivered))));
+                delivered -> inbox.post(() -> sent(peer, snapshot, offer, pauseNanos, delivered))));
     }
 
     private static boolean isDescribedBy(SendableSnapshot snapshot,
@@ -178,7 +180,7 @@ final class OutgoingSnapshots {
                             + " be read; the leader will retry group=" + group.id() + " to="
                             + Long.toHexString(message.to()),
                     e);
-            inbox.post(new GroupEvent.SnapshotNotRead(snapshot, e));
+            inbox.post(() -> notRead(snapshot, e));
             delivered.accept(false);
         }
     }
@@ -199,28 +201,24 @@ final class OutgoingSnapshots {
      * one. This waits before it tells the core, which otherwise would offer the snapshot at each
      * heartbeat.
      */
-    void sent(GroupEvent.SnapshotSent sent) {
-        if (sent.isDelivered()) {
-            delivered(sent.peer(), sent.snapshot());
+    private void sent(long peer, SendableSnapshot snapshot, Offer offer, long pauseNanos,
+            boolean isDelivered) {
+        if (isDelivered) {
+            delivered(peer, snapshot);
         }
-        if (sent.isDelivered() || sent.pauseNanos() == 0) {
-            report(sent.peer(), sent.isDelivered());
-        } else {
-            effects.accept(new GroupEffect.Schedule(
-                    new GroupEvent.SnapshotPauseOver(sent.peer(), sent.offer()),
-                    sent.pauseNanos()));
+        if (isDelivered || pauseNanos == 0) {
+            report(peer, isDelivered);
+            return;
         }
-    }
-
-    void pauseOver(GroupEvent.SnapshotPauseOver over) {
-        Offer last = offers.get(over.peer());
-        if (last != null && last.number() == over.offer()) {
-            report(over.peer(), false);
-        }
+        inbox.schedule(() -> {
+            if (offer.equals(offers.get(peer))) {
+                report(peer, false);
+            }
+        }, pauseNanos);
     }
 
     private void report(long peer, boolean delivered) {
-        effects.accept(new GroupEffect.StepCore(new LocalEvent.SnapshotReport(peer, delivered)));
+        group.node().reportSnapshot(peer, delivered);
     }
 
     /** Counts the bytes of a transfer. If a read fails, the snapshot is not offered again. */
@@ -251,7 +249,7 @@ final class OutgoingSnapshots {
             try {
                 content.read(position, target);
             } catch (IOException e) {
-                inbox.post(new GroupEvent.SnapshotNotRead(snapshot, e));
+                inbox.post(() -> notRead(snapshot, e));
                 throw e;
             }
             meter.doneTo(position + target.position() - before);

@@ -10,7 +10,6 @@ import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.SnapshotStore;
@@ -23,14 +22,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one state durable in the background, and posts the result. Immutable.
+ * Makes one state durable in the background, and posts the result to its {@link Compaction}. Immutable.
  *
  * @param sets null for a stream
  * @param isPersistent whether the state machine has its own storage. It then needs a file only if that {@code isForPeer}
  * @param waiting shows the job until it gets its state
  */
-record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindings,
-        SnapshotStore store,
+record SnapshotJob(Compaction compaction, Group group, Inbox inbox, Agreement agreement,
+        Bindings bindings, SnapshotStore store,
         @Nullable FileSets sets, boolean isPersistent, boolean isForPeer, Meters meters,
         Meters.Meter waiting) implements Consumer<StateSnapshot> {
 
@@ -54,11 +53,12 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
                 try (persisting) {
                     state.persist();
                 }
-                inbox.post(new GroupEvent.StatePersisted(state.at(), isForPeer));
+                AppliedState at = state.at();
+                inbox.post(() -> compaction.persisted(at, isForPeer));
             }
             if (isForPeer || !isPersistent) {
                 OwnCode.attempt(() -> write(state), this::notWritten).ifPresent(
-                        made -> inbox.post(new GroupEvent.SnapshotWritten(made, isForPeer)));
+                        made -> inbox.post(() -> compaction.written(made, isForPeer)));
             }
         } catch (NotSavedException e) {
             notSaved(e);
@@ -86,12 +86,12 @@ record SnapshotJob(Group group, Inbox inbox, Agreement agreement, Bindings bindi
     void notSaved(Exception failure) {
         waiting.close();
         log(failure);
-        inbox.post(new GroupEvent.StateNotSaved(failure, isForPeer));
+        inbox.post(() -> compaction.notSaved(failure, isForPeer));
     }
 
     private void notWritten(Exception failure) {
         log(failure);
-        inbox.post(new GroupEvent.SnapshotNotWritten(failure));
+        inbox.post(() -> compaction.notWritten(failure));
     }
 
     private void log(Exception failure) {

@@ -7,8 +7,6 @@ import io.jangada.network.SnapshotSink;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.SnapshotSource;
-import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.GroupProblem;
@@ -16,17 +14,15 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.SnapshotProgress;
 import io.jangada.raftnode.SnapshotProgress.Step;
-import io.jangada.raftnode.loops.GuardedFuture;
+import io.jangada.raftnode.apply.EntryApplier;
+import io.jangada.raftnode.log.Retention;
 import io.jangada.raftnode.peers.GroupPeers;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Agreement;
-import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.ReceivedSnapshot;
@@ -35,31 +31,23 @@ import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of a group. This class regularly makes the local state durable, so that the group
- * can remove old log entries. If the core asks, it makes a snapshot for lagging followers: a stream in one file, or a set of files.
- * {@link OutgoingSnapshots} sends those, and {@link IncomingSnapshots} receives the leader's. Belongs to the node loop, unless a method
- * names another thread. A {@link SnapshotJob} does the writing.
+ * The snapshots that a member has: a stream in one file, or a set of files. {@link Compaction} makes them. {@link OutgoingSnapshots} sends them
+ * to lagging followers, and {@link IncomingSnapshots} receives the leader's. Belongs to the node loop, unless a method names another thread.
  */
-public final class Snapshots implements GroupPart, SnapshotSource {
+public final class Snapshots implements GroupPart {
     private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
-    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
     /** Up to this size, a copy of a durable state stays on the disk after its transfer, in case another member needs it. */
     private static final long SPARE_BYTES_MAX = 8 << 20;
 
@@ -68,20 +56,27 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             Network network,
             EventLoop nodeLoop, Executor background) {}
 
+    /** What a member's need for a repair means for its snapshots. Thread-safe. */
+    public interface Repair {
+        /** Whether this member waits for a repair, and so must neither write nor delete a snapshot, nor compact its log. */
+        boolean keepsData();
+
+        /** Whether this member may take a leader's {@code snapshot}. */
+        boolean admits(Snapshot snapshot);
+    }
+
     private record Restore(ReceivedSnapshot snapshot, Meters.Meter meter) {}
 
     private final Group group;
     private final SnapshotStore store;
-    private final SnapshotSlots slots;
     private final Executor fileWork;
     private final Inbox inbox;
-    private final Consumer<GroupEffect> effects;
-    private final AppliedIndex applied;
+    private final EntryApplier<?> applier;
+    private final Retention retention;
     private final GroupPeers peers;
     private final Agreement agreement;
     private final Bindings bindings;
-    /** Whether this member waits for a repair, and so must neither write nor delete a snapshot. Thread-safe. */
-    private final BooleanSupplier keepsData;
+    private final Repair repair;
     private final boolean isPersistent;
     /** Null if the state machine has only streams. */
     private final @Nullable FileSets sets;
@@ -90,98 +85,96 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private final @Nullable SaveHealth health;
     private final SaveWatch watch;
     private final SnapshotRoom room;
-    private final SaveTiming timing;
     private final FailedAttempts failures;
     private final Meters meters = new Meters();
     private final IncomingSnapshots incoming;
     private final OutgoingSnapshots outgoing;
-    /**
-     * The index of a snapshot that is made for a member, and that no member has been offered yet; 0
-     * if there is none.
-     */
-    private long madeIndex;
-    private long countedFrom;
+    /** The index of the state with which the group has started. */
+    private final long startIndex;
     private @Nullable Restore restore;
-    /**
-     * Whether the state is being made durable. This lasts until the group has removed old log
-     * entries: until then, the log may still look full.
-     */
-    private boolean busy;
-    /**
-     * Whether a snapshot file is being written for another member. That may take long. If the state
-     * is durable, the group removes old log entries meanwhile.
-     */
-    private boolean writing;
-    /** Whether the core has asked for a snapshot while the state was being made durable. */
-    private boolean isFileDeferred;
-    /** Whether the last attempt to write a file has failed. */
-    private boolean fileFailed;
-    private long fileFailedNanos;
-    /** Whether the last attempt to make the state durable has failed. */
-    private boolean stateFailed;
-    /** Whether a transfer has failed to read a snapshot since the state was last made durable. */
-    private boolean readFailed;
-    /** The calls that the snapshot in progress serves. */
-    private List<GroupEvent.TakeSnapshot> served = List.of();
-    /** A snapshot that has begun may be too old for a call, so all new calls share the next one. */
-    private List<GroupEvent.TakeSnapshot> waiting = new ArrayList<>();
 
-    public Snapshots(Group group, Inbox inbox, Consumer<GroupEffect> effects, Shared host,
-            @Nullable FileSets sets, @Nullable WorkingState<?> working, boolean isPersistent,
-            AppliedIndex applied, GroupPeers peers, Agreement agreement, Bindings bindings,
-            BooleanSupplier keepsData) {
-        this.keepsData = keepsData;
+    public Snapshots(Group group, Inbox inbox, Shared host, @Nullable FileSets sets,
+            @Nullable WorkingState<?> working, boolean isPersistent, EntryApplier<?> applier,
+            Retention retention, GroupPeers peers, Agreement agreement, Bindings bindings,
+            Repair repair) {
         this.group = group;
         this.inbox = inbox;
-        this.effects = effects;
         this.sets = sets;
         this.isPersistent = isPersistent;
-        this.applied = applied;
+        this.applier = applier;
+        this.retention = retention;
         this.peers = peers;
         this.agreement = agreement;
         this.bindings = bindings;
+        this.repair = repair;
         saves = working == null ? null : working.saves();
         failures = new FailedAttempts(group::nanos);
-        health = working == null ? null : new SaveHealth(group, working, applied);
+        health = working == null ? null : new SaveHealth(group, working, applier);
         watch = host.watch();
-        timing = new SaveTiming(group);
-        slots = host.slots();
         store = host.directory().store();
         fileWork = host.directory().fileWork();
-        countedFrom = applied.index();
-        room = new SnapshotRoom(store, applied, isPersistent, health);
-        incoming = new IncomingSnapshots(group, inbox, applied, store, sets,
+        startIndex = applier.index();
+        room = new SnapshotRoom(store, applier, isPersistent, health);
+        incoming = new IncomingSnapshots(group, inbox, applier, store, sets,
                 new PartialSnapshot(host.nodeLoop(), fileWork), meters, room);
-        outgoing = new OutgoingSnapshots(group, inbox, effects, host.network(), host.background(),
-                meters);
+        outgoing = new OutgoingSnapshots(group, inbox, host.network(), host.background(), meters);
     }
 
     @Override
     public void start() {
         if (health != null) {
             watch.add(health);
-            deleteBefore(countedFrom + 1); // The last save has the state of those streams.
+            deleteBefore(startIndex + 1); // The last save has the state of those streams.
         }
     }
 
-    public void step(GroupEvent.SnapshotEvent event) {
-        switch (event) {
-            case GroupEvent.StatePersisted done -> persisted(done.at(), done.isForPeer());
-            case GroupEvent.StateNotSaved failed -> notSaved(failed.failure(), failed.isForPeer());
-            case GroupEvent.SnapshotWritten done -> written(done.snapshot(), done.isForPeer());
-            case GroupEvent.SnapshotNotWritten(Exception failure) -> notWritten(failure);
-            case GroupEvent.SnapshotSent sent -> outgoing.sent(sent);
-            case GroupEvent.SnapshotPauseOver over -> outgoing.pauseOver(over);
-            case GroupEvent.SnapshotNotRead failed -> {
-                readFailed = true;
-                outgoing.notRead(failed);
-            }
-            case GroupEvent.SnapshotAged aged -> outgoing.aged(aged);
-            case GroupEvent.SnapshotReceived received -> {
-                incoming.received(received.snapshot());
-                effects.accept(new GroupEffect.StepMessage(received.header()));
-            }
+    /** Whether the state machine has its own storage, so that a snapshot file only copies it for another member. */
+    boolean areCopies() {
+        return isPersistent;
+    }
+
+    /** Whether the state is a {@code DirectoryState}, which applies nothing while it saves. */
+    boolean areSaves() {
+        return saves != null;
+    }
+
+    /** See {@link Repair#keepsData}. */
+    boolean areKept() {
+        return repair.keepsData();
+    }
+
+    FailedAttempts failures() {
+        return failures;
+    }
+
+    /** About how many bytes it takes to make the state durable; 0 if that is unknown, or the state machine has its own storage. */
+    long stateBytes() {
+        if (saves != null) {
+            return saves.bytes();
         }
+        SendableSnapshot newest = outgoing.newest();
+        return isPersistent || newest == null ? 0 : newest.bytes();
+    }
+
+    SnapshotJob newJob(Compaction compaction, boolean isForPeer) {
+        return new SnapshotJob(compaction, group, inbox, agreement, bindings, store,
+                outgoing.isStreamWanted() ? null : sets, isPersistent, isForPeer, meters,
+                meters.begin(Step.WAITING, 0));
+    }
+
+    /** Offers the file that a job has {@code made} from now on. */
+    void made(SendableSnapshot made) {
+        outgoing.replace(made);
+        if (isPersistent && made instanceof StreamSnapshot && made.bytes() > SPARE_BYTES_MAX) {
+            outgoing.dropWhenDelivered(() -> deleteBefore(made.at().index() + 1));
+        }
+        failures.copyWritten();
+    }
+
+    /** Records that a newer state is durable. */
+    void stateSaved() {
+        failures.stateSaved();
+        outgoing.forgetFailedRead();
     }
 
     /** The agreement that these snapshots preserve. Any thread. */
@@ -189,18 +182,15 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         return agreement;
     }
 
-    /**
-     * Records the log's new first index. Snapshots before it are useless, because the log does not
-     * continue from them.
-     */
-    public void firstIndex(long index) {
+    /** Drops the snapshots from which a log that begins at {@code firstIndex} does not continue. */
+    public void dropBefore(long firstIndex) {
         incoming.releaseRefused();
-        outgoing.retain(index - 1, peers.present());
-        deleteBefore(index - 1);
+        outgoing.retain(firstIndex - 1, peers.present());
+        deleteBefore(firstIndex - 1);
     }
 
     private void deleteBefore(long index) {
-        if (!store.hasBefore(group.id(), index) || keepsData.getAsBoolean()) {
+        if (!store.hasBefore(group.id(), index) || areKept()) {
             return;
         }
         fileWork.execute(() -> {
@@ -215,33 +205,35 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         });
     }
 
-    @Override
-    public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
+    /** The snapshot that the core may send to a follower; empty if it needs a new one, which {@code isBeingWritten} or not. */
+    Optional<Snapshot> offer(boolean isBeingWritten) {
         // While saves fail, the last one still serves the members that it names.
-        Set<Long> members = saves != null && stateFailed ? Set.of() : peers.present();
-        maybeOfferLastSave(members);
-        SendableSnapshot newest = outgoing.newest();
-        if (newest != null && isEnough(newest.at(), group.status().firstIndex() - 1, members)) {
-            List<Member> roster = new ArrayList<>(peers.roster());
-            agreement.ofSnapshot()
-                    .ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
-            bindings.ofSnapshot().ifPresent(roster::add);
-            group.history().id().carrier().ifPresent(roster::add);
-            return new Snapshot(newest.at().last(), newest.at().confState(),
-                    MemberAddresses.encode(roster, Manifest.offerOf(newest)));
+        Set<Long> members = saves != null && failures.hasStateFailed()
+                ? Set.of()
+                : peers.present();
+        if (!isBeingWritten) {
+            maybeOfferLastSave(members);
         }
-        makeFile();
-        throw new SnapshotTemporarilyUnavailableException();
+        SendableSnapshot newest = outgoing.newest();
+        if (newest == null || !isEnough(newest.at(), group.status().firstIndex() - 1, members)) {
+            return Optional.empty();
+        }
+        List<Member> roster = new ArrayList<>(peers.roster());
+        agreement.ofSnapshot().ifPresent(stamp -> roster.add(new Member(stamp.id(), List.of())));
+        bindings.ofSnapshot().ifPresent(roster::add);
+        group.history().id().carrier().ifPresent(roster::add);
+        return Optional.of(new Snapshot(newest.at().last(), newest.at().confState(),
+                MemberAddresses.encode(roster, Manifest.offerOf(newest))));
     }
 
     /* A new save would hold up this leader's commands. While saves fail, even the first one helps, together with the log. */
     private void maybeOfferLastSave(Set<Long> members) {
         if (saves == null || sets == null || outgoing.newest() != null || outgoing.isStreamWanted()
-                || readFailed || writing) {
+                || outgoing.hasReadFailed()) {
             return;
         }
         OutgoingFiles last = saves.share();
-        if (last != null && (stateFailed || Generations.isPastStart(last.at().last()))
+        if (last != null && (failures.hasStateFailed() || Generations.isPastStart(last.at().last()))
                 && isEnough(last.at(), group.status().firstIndex() - 1, members)) {
             outgoing.replace(last);
         } else if (last != null) {
@@ -256,107 +248,6 @@ public final class Snapshots implements GroupPart, SnapshotSource {
     private static boolean isEnough(AppliedState at, long indexMin, Set<Long> members) {
         return at.index() >= indexMin
                 && AppliedMembership.ids(at.confState()).containsAll(members);
-    }
-
-    /*
-     * If there was no room for a file, the next attempt waits: it would fill the disk again, and
-     * the log needs the room.
-     */
-    private void makeFile() {
-        boolean mayWrite = !writing && (!fileFailed || mayRetryFile());
-        isFileDeferred = mayWrite && busy;
-        if (mayWrite && !busy) {
-            busy = true;
-            writing = true;
-            fileFailed = false;
-            begin(true);
-        }
-    }
-
-    private boolean mayRetryFile() {
-        return group.nanos() - fileFailedNanos >= RETRY_NANOS;
-    }
-
-    /**
-     * Records that all entries up to {@code index} are applied. If enough of them are new, or the log
-     * is full, this makes the state durable, so that the group can remove old log entries. Does
-     * nothing while that is in progress.
-     */
-    public void applied(long index, boolean logIsFull) {
-        boolean isDue = index - countedFrom >= group.config().snapshotCount()
-                || (logIsFull && index > countedFrom);
-        if (stateFailed ? !mayRetryFile() : !isDue) {
-            return;
-        }
-        countedFrom = index;
-        if (saves == null) {
-            makeDurable();
-        } else if (!busy) {
-            timing.dueIn(0);
-        }
-    }
-
-    @Override
-    public void tick(long nowTick) {
-        if (timing.mayBegin()) {
-            countedFrom = applied.index();
-            makeDurable();
-        }
-    }
-
-    @Override
-    public boolean isIdle() {
-        return !timing.isDue();
-    }
-
-    /**
-     * Makes the state durable, so that the group can remove old log entries. Returns false, and does nothing, while that is in progress,
-     * or the member waits for a repair.
-     */
-    public boolean makeDurable() {
-        if (keepsData.getAsBoolean()) {
-            timing.clear();
-            return false;
-        }
-        if (busy) {
-            return false;
-        }
-        busy = true;
-        begin(false);
-        return true;
-    }
-
-    /** See {@code RaftNode.takeSnapshot}. Any thread. */
-    public CompletableFuture<AppliedState> request() {
-        if (applied.index() == 0) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException(
-                            "cannot take a snapshot: the member has no state yet; wait until it"
-                                    + " has caught up with the leader"));
-        }
-        var call = new GroupEvent.TakeSnapshot(new GuardedFuture<>());
-        inbox.post(call);
-        return call.result().copy();
-    }
-
-    public void requested(GroupEvent.TakeSnapshot call) {
-        waiting.add(call);
-        serveRequests();
-    }
-
-    private void serveRequests() {
-        if (keepsData.getAsBoolean() || applied.index() == 0) {
-            waiting.forEach(call -> call.result().completeExceptionally(new IllegalStateException(
-                    "cannot take a snapshot: the member has lost data; wait until a leader has repaired it")));
-            waiting.clear();
-        }
-        if (!waiting.isEmpty()) {
-            countedFrom = applied.index();
-            if (isFileDeferred) { // Otherwise, endless requests would keep a member waiting.
-                makeFile();
-            }
-            makeDurable();
-        }
     }
 
     /** The steps that are running. Any thread. */
@@ -377,121 +268,15 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         return problems;
     }
 
-    /** Why a member that needs a snapshot does not get one from this leader now. */
-    public Optional<String> obstacleToSending() {
-        return failures.ofState().or(failures::ofCopy)
-                .or(() -> Optional.of("its snapshot is still being written; retry later")
-                        .filter(_ -> writing));
-    }
-
     /** See {@link SaveHealth#obstacleToRecovery}. Any thread. */
     public Optional<String> obstacleToRecovery() {
         return Optional.ofNullable(health)
                 .flatMap(known -> known.obstacleToRecovery().or(failures::ofState));
     }
 
-    private void begin(boolean isForPeer) {
-        timing.clear();
-        served = waiting;
-        waiting = new ArrayList<>();
-        var job = new SnapshotJob(group, inbox, agreement, bindings, store,
-                outgoing.isStreamWanted() ? null : sets, isPersistent, isForPeer, meters,
-                meters.begin(Step.WAITING, 0));
-        slots.take(group.id(), () -> effects.accept(new GroupEffect.TakeState(job, job::notSaved)));
-    }
-
-    /**
-     * About how many bytes it takes to make the state durable; 0 if that is unknown, or the state
-     * machine has its own storage.
-     */
-    public long stateBytes() {
-        if (saves != null) {
-            return saves.bytes();
-        }
-        SendableSnapshot newest = outgoing.newest();
-        return isPersistent || newest == null ? 0 : newest.bytes();
-    }
-
-    /** The index of a snapshot that is made for a member, which will need the entries after it; 0 if there is none. */
-    public long madeIndex() {
-        return madeIndex;
-    }
-
-    private void persisted(AppliedState at, boolean isForPeer) {
-        if (!writing) {
-            slots.release(group.id());
-        }
-        durable(at, isForPeer);
-    }
-
-    private void written(SendableSnapshot made, boolean isForPeer) {
-        slots.release(group.id());
-        outgoing.replace(made);
-        if (isPersistent && made instanceof StreamSnapshot && made.bytes() > SPARE_BYTES_MAX) {
-            outgoing.dropWhenDelivered(() -> deleteBefore(made.at().index() + 1));
-        }
-        writing = false;
-        fileFailed = false;
-        failures.copyWritten();
-        if (!isPersistent) {
-            durable(made.at(), isForPeer);
-        }
-    }
-
-    private void notWritten(Exception failure) {
-        if (isPersistent) {
-            writing = false;
-            madeIndex = 0;
-            failures.copyFailed(failure);
-            failed(failure);
-        } else {
-            notSaved(failure, true);
-        }
-    }
-
-    private void notSaved(Exception failure, boolean isForPeer) {
-        writing &= !isForPeer; // Otherwise an earlier job may still write its file.
-        stateFailed = true;
-        failures.stateFailed(failure);
-        if (health != null) {
-            timing.dueIn(RETRY_NANOS);
-        }
-        failed(failure);
-        end(call -> call.result().completeExceptionally(failure));
-    }
-
-    private void failed(Exception failure) {
-        slots.release(group.id());
-        fileFailed = true;
-        fileFailedNanos = group.nanos();
-        if (!(failure instanceof InterruptedIOException)) { // Otherwise the host is closing.
-            effects.accept(new GroupEffect.ReportFailedSnapshot(failure));
-        }
-    }
-
-    private void durable(AppliedState at, boolean isForPeer) {
-        failures.stateSaved();
-        stateFailed = false;
-        readFailed = false;
-        madeIndex = isForPeer ? at.index() : madeIndex;
-        effects.accept(new GroupEffect.AfterCore(new GroupEvent.StateDurable(at)));
-    }
-
-    /** Ends the snapshot {@code at}, after the log has removed its old entries. */
-    public void logCompacted(AppliedState at) {
-        end(call -> call.result().complete(at));
-    }
-
-    private void end(Consumer<GroupEvent.TakeSnapshot> answer) {
-        busy = false;
-        served.forEach(answer);
-        served = List.of();
-        serveRequests();
-    }
-
     /** Sends the snapshot of {@code message}, and reports to the core whether it has arrived. */
     public void send(Message.InstallSnapshot message) {
-        madeIndex = 0;
+        retention.sending(message.to(), message.snapshot().index());
         outgoing.send(message);
     }
 
@@ -519,13 +304,23 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         return incoming.receive(offer);
     }
 
+    /** Keeps a received {@code snapshot} until the core has decided on it. Returns false if this member has found its loss during the transfer. */
+    public boolean maybeKeep(Message.InstallSnapshot header, ReceivedSnapshot snapshot) {
+        if (!repair.admits(header.snapshot())) {
+            snapshot.release();
+            return false;
+        }
+        incoming.received(snapshot);
+        return true;
+    }
+
     /** Records that the core has accepted the snapshot {@code id}. */
     public void accepted(EntryId id) {
         incoming.accepted(id);
     }
 
-    /** Returns the snapshot {@code id}, which the core has accepted. It stays until {@link #restored}. */
-    public ReceivedSnapshot take(EntryId id) {
+    /** Lets the apply loop restore the accepted snapshot {@code id}, whose mark in the log is durable. It stays until {@link #restored}. */
+    public void restore(EntryId id) {
         ReceivedSnapshot taken = incoming.take(id);
         if (taken == null) {
             throw new IllegalStateException(
@@ -536,38 +331,29 @@ public final class Snapshots implements GroupPart, SnapshotSource {
         restore = new Restore(taken, meters.begin(Step.RESTORING, id.index()));
         // The state machine takes a set of files over, so only a stream can be sent on. A directory state sends its save.
         outgoing.replace(saves == null && taken instanceof StreamSnapshot stream ? stream : null);
-        return taken;
+        applier.restore(taken);
     }
 
-    /** Whether no snapshot is being made or restored. */
-    public boolean isAtRest() {
-        return !busy && !writing && restore == null;
-    }
-
-    /** Gives up the snapshots that this member sends or has received, because a repair replaces its state. It must be {@linkplain #isAtRest at rest}. */
-    public void clear() {
+    /** Gives up the snapshots that this member sends or has received, because a repair replaces its state. */
+    void clear() {
         incoming.stop();
         outgoing.replace(null);
         room.keepsOldState();
-        timing.clear();
         failures.stateSaved();
-        stateFailed = false;
-        madeIndex = 0;
     }
 
     public boolean isRestoring() {
         return restore != null;
     }
 
-    /** Records that the state machine has restored the snapshot from {@link #take}. */
+    /** Records that the state machine has restored the snapshot of {@link #restore}. */
     public void restored() {
         Restore done = Objects.requireNonNull(restore);
         restore = null;
-        countedFrom = done.snapshot().at().index();
         done.meter().close();
         done.snapshot().release();
         if (saves != null) {
-            deleteBefore(countedFrom + 1);
+            deleteBefore(done.snapshot().at().index() + 1);
         }
     }
 
@@ -578,13 +364,10 @@ public final class Snapshots implements GroupPart, SnapshotSource {
             watch.remove(health);
             saves.close();
         }
-        slots.leave(group.id());
         incoming.stop();
         outgoing.replace(null);
         if (restore != null && restore.snapshot() instanceof StreamSnapshot stream) {
             stream.release();
         }
-        served.forEach(GroupEvent.Call::refuse);
-        waiting.forEach(GroupEvent.Call::refuse);
     }
 }

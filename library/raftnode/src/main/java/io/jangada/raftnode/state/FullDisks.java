@@ -3,9 +3,9 @@ package io.jangada.raftnode.state;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.LocalEvent;
+import io.jangada.raft.node.Node;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +18,8 @@ final class FullDisks {
     private final long memberId;
     private final PeerHealth health;
     /** The members that get no entries. */
+    private Set<Long> toSpare = Set.of();
+    /** Those that the core knows of. */
     private Set<Long> spared = Set.of();
     /** The membership in which the core heard of them. It forgets a member that leaves, even if that one returns at once. */
     private long sparedIndex;
@@ -30,41 +32,39 @@ final class FullDisks {
     /** Returns why this member, which does not lead, refuses commands; null if it accepts them. */
     @Nullable
     DropReason follow(boolean isOwnFull) {
+        toSpare = Set.of();
         spared = Set.of();
         return isOwnFull ? DropReason.DISK_FULL : null;
     }
 
-    /** Returns why this leader refuses commands; null if it accepts them. */
+    /** Returns why this leader refuses commands; null if it accepts them. {@code TRANSFER_IN_PROGRESS} means that it must hand over. */
     @Nullable
-    DropReason lead(boolean isOwnFull, AppliedMembership membership, List<GroupEffect> effects) {
+    DropReason lead(boolean isOwnFull, AppliedMembership membership) {
         Set<Long> full = AppliedMembership.ids(membership.confState());
         full.removeIf(member -> member == memberId ? !isOwnFull : !health.isDiskFull(member));
         boolean canCommit = full.isEmpty()
                 || membership.isMajority(voter -> !full.contains(voter) && health.counts(voter));
         full.remove(memberId);
-        spare(canCommit ? full : Set.of(), membership.index(), effects);
+        toSpare = canCommit ? full : Set.of();
         if (!canCommit) {
             return DropReason.DISK_FULL;
         }
-        if (isOwnFull) {
-            effects.add(new GroupEffect.GiveUpLeadership());
-            return DropReason.TRANSFER_IN_PROGRESS;
-        }
-        return null;
+        return isOwnFull ? DropReason.TRANSFER_IN_PROGRESS : null;
     }
 
-    private void spare(Set<Long> now, long index, List<GroupEffect> effects) {
+    /** Tells the core which members get no entries, in the membership of {@code index}. */
+    void tellCore(Node node, long index) {
         for (long peer : spared) {
-            if (!now.contains(peer)) {
-                effects.add(new GroupEffect.StepCore(new LocalEvent.PeerFull(peer, false)));
+            if (!toSpare.contains(peer)) {
+                node.step(new LocalEvent.PeerFull(peer, false));
             }
         }
-        for (long peer : now) {
+        for (long peer : toSpare) {
             if (!spared.contains(peer) || index != sparedIndex) {
-                effects.add(new GroupEffect.StepCore(new LocalEvent.PeerFull(peer, true)));
+                node.step(new LocalEvent.PeerFull(peer, true));
             }
         }
-        spared = now;
+        spared = toSpare;
         sparedIndex = index;
     }
 }

@@ -7,47 +7,72 @@ import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.Entry;
+import io.jangada.raft.node.Node;
 import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
+import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all parts of a group share: time, leader, members, disks and sleep. It calls no part. After each change it publishes a
- * {@link GroupStatus}, and only then hands out the change's effects.
+ * The state that all parts of a group share: time, leader, members, disks and sleep. After each change it publishes a
+ * {@link GroupStatus}, and only then tells its {@link Listener}, the core and the observers.
  *
  * <p>Only the node loop changes it, unless a method says otherwise. Any thread may read it, except through {@link #core} and {@link #health}.
  */
 public final class Group {
     private static final Logger LOGGER = System.getLogger(Group.class.getName());
 
+    /** Passes the group's changes on to its parts and its host. */
+    public interface Listener {
+        /** 0 stands for no leader. */
+        void leaderChanged(long leader);
+
+        /** A peer has confirmed that this member was removed. */
+        void removed();
+
+        /** Lets another member lead, if one can. */
+        void giveUpLeadership();
+
+        /** Lets a member with a quicker state machine lead, if a majority keeps up. */
+        void giveWayToQuicker();
+
+        /** Lets the balancer plan its transfers of this group again. */
+        void rebalance();
+
+        /** Sends the peers an introduction now. */
+        void announce();
+
+        /** Sends the peers this group's report for recovery, if it has changed. */
+        void report();
+    }
+
     private final GroupConfig config;
     private final long memberId;
     private final LogLevels levels;
     private final FullDisks disks;
     private final ApplyHealth apply;
-    private final CoreView core;
+    private final Core core;
     private final PeerHealth health;
     private final SkippedEntries skipped;
     private final OwnHistory history;
     private final Clock clock;
-    private final Consumer<GroupEffect> out;
+    private final Supplier<Listener> listener;
     private final Observers observers = new Observers(this);
     private final Laziness laziness = new Laziness();
     private final AtomicBoolean isStopping = new AtomicBoolean();
@@ -83,22 +108,22 @@ public final class Group {
     /** Written by the state machine's thread, read by all. */
     private volatile boolean isThrottled;
 
-    /** A follower that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
-    public Group(GroupConfig config, long memberId, CoreView core, AppliedState applied,
+    /** A follower in {@code term} that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
+    public Group(GroupConfig config, long memberId, Core core, long term, AppliedState applied,
             PeerHealth health, OwnHistory history,
             UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
-            Consumer<GroupEffect> out) {
+            Supplier<Listener> listener) {
         this.config = config;
         this.health = health;
         this.history = history;
         this.clock = clock;
-        this.out = out;
+        this.listener = listener;
         this.levels = levels;
         this.core = core;
         this.memberId = memberId;
         skipped = new SkippedEntries(config.skippedEntries(), standIn, applied.index());
         membership = AppliedMembership.of(applied.index(), applied.confState());
-        term = core.term();
+        this.term = term;
         disks = new FullDisks(memberId, health);
         apply = new ApplyHealth(config.tick());
         isRemoved = membership.lacks(memberId);
@@ -109,73 +134,82 @@ public final class Group {
     public void tick(boolean isLogOverLimit) {
         now++;
         requestTick += isThrottled ? 0 : 1;
-        List<GroupEffect> effects = new ArrayList<>();
-        if (apply.tick(now, core.basicStatus())) {
-            effects.add(new GroupEffect.GiveWayToQuicker());
-        }
+        boolean isTooSlow = apply.tick(now, core.basicStatus());
+        boolean wasBacklogFull = isBacklogFull;
         // A burst also pushes unapplied entries out of memory, and must not count as a full disk.
-        if (isBacklogFull != (apply.isBehind() && isLogOverLimit)) {
-            isBacklogFull = !isBacklogFull;
-            effects.add(new GroupEffect.Introduce());
-            if (isBacklogFull) {
-                LOGGER.log(level(Level.WARNING, "the state machine lags"),
-                        "the state machine lags, and the log is at its limit on the disk group="
-                                + id()
-                                + " hint=\"this member acts as if its disk were full until the state machine catches up\"");
-            }
+        isBacklogFull = apply.isBehind() && isLogOverLimit;
+        if (isBacklogFull && !wasBacklogFull) {
+            LOGGER.log(level(Level.WARNING, "the state machine lags"),
+                    "the state machine lags, and the log is at its limit on the disk group=" + id()
+                            + " hint=\"this member acts as if its disk were full until the state machine catches up\"");
         }
-        decideOnDisks(effects);
-        publish(effects);
+        decideOnDisks();
+        GroupStatus before = publish();
+        if (isTooSlow) {
+            listener.get().giveWayToQuicker();
+        }
+        if (isBacklogFull != wasBacklogFull) {
+            announce();
+        }
+        actOnDisks(before);
     }
 
     public void termChanged(long next) {
-        List<GroupEffect> effects = new ArrayList<>();
-        maybeEndLeadership(effects);
+        servedTerm = 0;
         term = next;
-        publish(effects);
+        maybeTellLeadershipEnded(publish());
     }
 
     /** Follows the core to another leader or role. */
     public void roleChanged(SoftState state) {
-        List<GroupEffect> effects = new ArrayList<>();
-        long inTerm = term;
-        if (state.role() != RoleName.LEADER) {
-            maybeEndLeadership(effects);
-        }
-        if (state.leader() != leader) {
-            leader = state.leader();
+        boolean isNewLeader = state.leader() != leader;
+        leader = state.leader();
+        role = state.role();
+        servedTerm = role == RoleName.LEADER ? servedTerm : 0;
+        if (isNewLeader) {
             LOGGER.log(level(Level.INFO, "leader changed"),
                     "leader changed group={0,number,#} member={1} leader={2} term={3}", id(),
                     Long.toHexString(memberId), Long.toHexString(leader), term);
-            effects.add(new GroupEffect.FollowLeader(leader));
-            effects.add(new GroupEffect.Rebalance());
-            effects.add(new GroupEffect.Notify(one -> one.leaderChanged(state.leader(), inTerm)));
-            decideOnDisks(effects);
+            decideOnDisks();
+        }
+        GroupStatus before = publish();
+        maybeTellLeadershipEnded(before);
+        if (isNewLeader) {
+            listener.get().leaderChanged(leader);
+            listener.get().rebalance();
+            tell(one -> one.leaderChanged(leader, term));
+            actOnDisks(before);
             if (leader == memberId && apply.state().mustNotLead()) { // Raft's elections look only at the logs.
-                effects.add(new GroupEffect.GiveUpLeadership());
+                listener.get().giveUpLeadership();
             }
         }
-        if (state.role() != role) {
-            role = state.role();
-            effects.add(new GroupEffect.Notify(one -> one.roleChanged(state.role(), inTerm)));
+        if (role != before.role()) {
+            tell(one -> one.roleChanged(role, term));
         }
-        publish(effects);
     }
 
     /** Records that the state machine has applied an entry of {@code appliedTerm}, and so all entries of earlier terms. */
     public void termApplied(long appliedTerm) {
         if (role == RoleName.LEADER && appliedTerm == term && servedTerm == 0) {
             servedTerm = term;
-            publish(new GroupEffect.Notify(one -> one.leadershipBegan(appliedTerm)));
+            publish();
+            tell(one -> one.leadershipBegan(appliedTerm));
         }
     }
 
-    private void maybeEndLeadership(List<GroupEffect> effects) {
-        long ended = servedTerm;
-        if (ended != 0) {
-            servedTerm = 0;
-            effects.add(new GroupEffect.Notify(one -> one.leadershipEnded(ended)));
+    private void maybeTellLeadershipEnded(GroupStatus before) {
+        if (before.servedTerm() != 0 && servedTerm == 0) {
+            tell(one -> one.leadershipEnded(before.servedTerm()));
         }
+    }
+
+    public void changeEnded() {
+        listener.get().removed();
+    }
+
+    public void tell(Consumer<RaftObserver> news) {
+        listener.get().removed();
+        observers.tell(news);
     }
 
     /** Returns whether the group moves away from this host: this member is removed, or gives up its vote. */
@@ -184,7 +218,8 @@ public final class Group {
         membership = AppliedMembership.of(index, next);
         isRemoved = membership.lacks(memberId);
         isRemovalConfirmed &= isRemoved;
-        publish(new GroupEffect.Rebalance());
+        publish();
+        listener.get().rebalance();
         return isRemoved || (votes && wasVoter && !next.voters().contains(memberId));
     }
 
@@ -211,23 +246,23 @@ public final class Group {
     public void removedBy(long peer) {
         isRemoved = true;
         isRemovalConfirmed = true;
-        publish(new GroupEffect.Notify(one -> one.removedBy(peer)));
+        publish();
+        tell(one -> one.removedBy(peer));
     }
 
     public void votingRightChanged(boolean mayVote) {
-        List<GroupEffect> effects = new ArrayList<>();
-        if (votes != mayVote) {
-            votes = mayVote;
-            effects.add(new GroupEffect.StepCore(new LocalEvent.Abstain(!votes)));
+        votes = mayVote;
+        if (publish().votes() != mayVote) {
+            node().step(new LocalEvent.Abstain(!mayVote));
         }
-        effects.add(new GroupEffect.SendReport());
-        publish(effects);
+        listener.get().report();
     }
 
     public void prioritiesSet(Map<Long, Integer> next) {
         if (!next.equals(priorities)) {
             priorities = next;
-            publish(new GroupEffect.Rebalance());
+            publish();
+            listener.get().rebalance();
         }
     }
 
@@ -240,23 +275,32 @@ public final class Group {
     }
 
     private void disksChanged(boolean log, boolean state) {
-        List<GroupEffect> effects = new ArrayList<>();
         isLogFull = log;
         isStateFull = state;
-        effects.add(new GroupEffect.Introduce());
-        decideOnDisks(effects);
-        publish(effects);
+        decideOnDisks();
+        GroupStatus before = publish();
+        announce();
+        actOnDisks(before);
     }
 
-    private void decideOnDisks(List<GroupEffect> effects) {
+    private void decideOnDisks() {
         boolean isFull = isLogFull || isStateFull || isBacklogFull;
-        boolean hasRefused = refusal != null;
-        refusal = leader == memberId
-                ? disks.lead(isFull, membership, effects)
-                : disks.follow(isFull);
-        if (hasRefused != (refusal != null)) {
-            effects.add(new GroupEffect.Notify(one -> one.diskFull(!hasRefused)));
+        refusal = leader == memberId ? disks.lead(isFull, membership) : disks.follow(isFull);
+    }
+
+    private void actOnDisks(GroupStatus before) {
+        disks.tellCore(node(), membership.index());
+        if (refusal == DropReason.TRANSFER_IN_PROGRESS) {
+            listener.get().giveUpLeadership();
         }
+        if (before.refusal().isPresent() != (refusal != null)) {
+            tell(one -> one.diskFull(refusal != null));
+        }
+    }
+
+    /** Sends the peers an introduction now, because something has changed that they wait for. */
+    public void announce() {
+        listener.get().announce();
     }
 
     public void applyChecked(GroupEvent.ApplyChecked check, boolean isRestoring) {
@@ -336,16 +380,16 @@ public final class Group {
         servedTerm = 0; // Observers reports this with the stop.
         role = RoleName.FOLLOWER;
         leader = leader == memberId ? 0 : leader;
-        publish(new GroupEffect.Rebalance(), new GroupEffect.SendReport());
+        publish();
+        listener.get().rebalance();
+        listener.get().report();
     }
 
-    private void publish(GroupEffect... effects) {
-        publish(List.of(effects));
-    }
-
-    private void publish(List<GroupEffect> effects) {
+    /** Returns the status that it replaces. */
+    private GroupStatus publish() {
+        GroupStatus before = status;
         status = currentStatus();
-        effects.forEach(out);
+        return before;
     }
 
     private GroupStatus currentStatus() {
@@ -365,8 +409,13 @@ public final class Group {
         return config;
     }
 
-    public CoreView core() {
+    public Core core() {
         return core;
+    }
+
+    /** The queues in front of the core. */
+    public Node node() {
+        return core.node();
     }
 
     public PeerHealth health() {

@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.state;
 
-/** A part of a group that has work in progress, such as proposals or reads. It takes events and hands out effects on the node loop. */
+/** A part of a group that has work in progress, such as proposals or reads. The node loop calls these methods. */
 public interface GroupPart {
     /** Called once, when the group starts. */
     default void start() {}

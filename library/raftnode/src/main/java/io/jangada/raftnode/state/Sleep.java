@@ -9,7 +9,7 @@ import io.jangada.raftnode.peers.Heartbeats;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.protocol.internal.Row;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides at each tick whether this member of an idle group may <em>sleep</em>: stop ticking, and so stop sending and expecting
@@ -62,7 +62,7 @@ import java.util.function.Consumer;
  * </ul>
  * A member that is queued for repair sleeps even with unapplied entries. The leader wakes it when the repair starts.
  *
- * <p>A member wakes on any Raft message, and on any other {@link GroupEvent} that is not {@link GroupEvent.Quiet}. It also wakes
+ * <p>A member wakes on any Raft message, and on any other event or task in its {@link Inbox} that is not quiet. It also wakes
  * when a peer's row changes, except that a follower ignores the rows of other followers. A follower can be awake while its leader
  * sleeps. As long as the leader's row is {@code LEADS}, this class then resets the follower's election timer.
  *
@@ -89,10 +89,10 @@ import java.util.function.Consumer;
  */
 public final class Sleep implements GroupPart {
     private final Group group;
-    private final Consumer<GroupEffect> effects;
+    private final BooleanSupplier isRepairQueued;
     private final PeerHealth health;
     private final Heartbeats heartbeats;
-    private final CoreView core;
+    private final Core core;
     private final OwnRows rows;
     /** The ticks that the core has counted since the last message of its leader. */
     private long unheardTicks;
@@ -103,9 +103,10 @@ public final class Sleep implements GroupPart {
     /** Set by the network's threads, cleared at each tick. */
     private volatile boolean hasHeardLeader;
 
-    public Sleep(Group group, Consumer<GroupEffect> effects, Heartbeats heartbeats) {
+    /** @param isRepairQueued whether this member has lost data, and other groups recover first */
+    public Sleep(Group group, Heartbeats heartbeats, BooleanSupplier isRepairQueued) {
         this.group = group;
-        this.effects = effects;
+        this.isRepairQueued = isRepairQueued;
         health = group.health();
         this.heartbeats = heartbeats;
         core = group.core();
@@ -136,17 +137,16 @@ public final class Sleep implements GroupPart {
     /**
      * Returns true if the group may sleep. Otherwise gives the core a tick.
      *
-     * @param isRepairQueued whether this member has lost data, and other groups recover first
      * @param isIdle whether no part of the group outside the core waits for ticks
      */
-    public boolean sleepOrTick(boolean isRepairQueued, boolean isIdle) {
+    public boolean sleepOrTick(boolean isIdle) {
         noteHeard();
         if (!heartbeats.isOn()) {
-            effects.accept(new GroupEffect.TickCore());
+            core.node().tick();
             return false;
         }
         BasicStatus status = core.basicStatus();
-        Row own = ownRow(status, isRepairQueued);
+        Row own = ownRow(status);
         rows.tell(own);
         if (isIdle && (own.isAbsent() || isSettled(status))
                 && peersAllowSleep(own, status)) {
@@ -165,11 +165,11 @@ public final class Sleep implements GroupPart {
         }
     }
 
-    private Row ownRow(BasicStatus status, boolean isRepairQueued) {
+    private Row ownRow(BasicStatus status) {
         if (status.softState().role() == RoleName.LEADER) {
             return Row.leads(core.term());
         }
-        if (isRepairQueued) {
+        if (isRepairQueued.getAsBoolean()) {
             return Row.ABSENT; // The leader wakes this member when it begins the repair.
         }
         // The leader sleeps without knowing whether its last commit index has arrived.
@@ -222,10 +222,10 @@ public final class Sleep implements GroupPart {
         timerTicks++;
         if (timerTicks > group.config().electionTimeoutTicks() / 2 && isLeaderAlive()) {
             timerTicks = 1;
-            effects.accept(new GroupEffect.StepMessage(
-                    new Message.Heartbeat(core.leader(), group.memberId(), core.term(), 0, 0)));
+            core.node().step(
+                    new Message.Heartbeat(core.leader(), group.memberId(), core.term(), 0, 0));
         }
-        effects.accept(new GroupEffect.TickCore());
+        core.node().tick();
     }
 
     /** Records that the row of {@code peer} has changed. Returns whether that peer is the leader, and has fallen silent. */
@@ -248,7 +248,7 @@ public final class Sleep implements GroupPart {
         long silentTicks = Math.min(silentNanos / group.config().tick().toNanos(),
                 group.config().electionTimeoutTicks() - 1);
         for (; timerTicks < silentTicks && core.leader() == leader; timerTicks++) {
-            effects.accept(new GroupEffect.CountSleptTick());
+            core.countSleptTick();
         }
     }
 

@@ -3,128 +3,129 @@ package io.jangada.raftnode.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.RaftObserver;
-import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.TestGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which events wake a group, and which a stopped group takes. */
+/** Which events and tasks wake a group, and which a stopped group takes. */
 class GroupLoopTest {
     private final TestGroup member = new TestGroup();
-    private final Recorder engine = new Recorder();
-    private final GroupLoop loop = new GroupLoop(member.group, member.nodeLoop,
-            new TickQueue(member.nodeLoop, member.loops.clock(), 0), engine);
+    private final GroupLoop loop = member.inbox;
+    private final List<String> done = new ArrayList<>();
+    private final GroupEvent.Call call = new GroupEvent.Call(() -> done.add("begun"),
+            () -> done.add("refused"));
+
+    @BeforeEach
+    void fallAsleep() {
+        loop.start();
+        run();
+        assertThat(member.group.status().isAsleep()).isTrue();
+        member.tickCount = 0;
+    }
 
     @Test
     void eventWakesTheGroupUnlessItIsQuiet() {
-        loop.sleep();
-        post(new GroupEvent.TrimDue());
-        assertThat(engine.events).containsExactly(new GroupEvent.TrimDue());
+        post(new GroupEvent.PeerGone(2));
+        assertThat(member.events).containsExactly(new GroupEvent.PeerGone(2));
+        assertThat(member.tickCount).isZero();
 
         post(new GroupEvent.PeerChanged());
-        assertThat(engine.events).contains(new GroupEvent.Tick());
+        assertThat(member.tickCount).isOne();
+    }
+
+    @Test
+    void taskWakesTheGroupUnlessItIsQuietOrTimed() {
+        loop.postQuietly(() -> done.add("quiet"));
+        loop.schedule(() -> done.add("timed"), 1_000);
+        run();
+        assertThat(done).containsExactly("quiet", "timed");
+        assertThat(member.tickCount).isZero();
+
+        loop.post(() -> done.add("task"));
+        run();
+        assertThat(done).endsWith("task");
+        assertThat(member.tickCount).isOne();
     }
 
     @Test
     void runOfTheCoreWakesTheGroup() {
-        loop.sleep();
         loop.queueCoreRun(() -> {});
-        member.loops.runFor(Duration.ofSeconds(1));
+        run();
 
-        assertThat(engine.events).containsOnly(new GroupEvent.Tick());
+        assertThat(member.tickCount).isOne();
     }
 
     @Test
     void callWakesTheGroupOnlyIfItLeavesWork() {
-        loop.sleep();
-        post(new GroupEvent.StepDown(new CompletableFuture<>()));
-        assertThat(engine.events).hasSize(1);
+        post(call);
+        assertThat(done).containsExactly("begun");
+        assertThat(member.tickCount).isZero();
 
-        engine.isIdle = false;
-        post(new GroupEvent.StepDown(new CompletableFuture<>()));
-        assertThat(engine.events).contains(new GroupEvent.Tick());
+        member.isIdle = false;
+        post(call);
+        assertThat(member.tickCount).isGreaterThan(1);
     }
 
     @Test
-    void stopRefusesWaitingCallsAndDropsOtherEvents() {
-        var call = new GroupEvent.AwaitVersion(2, new CompletableFuture<>());
-        loop.start();
+    void stopRefusesWaitingCallsAndDropsAllElse() {
         loop.post(call);
-        loop.post(new GroupEvent.TrimDue());
-        post(new GroupEvent.Stop(null));
+        loop.post(new GroupEvent.PeerChanged());
+        loop.post(() -> done.add("task"));
+        loop.postQuietly(() -> done.add("quiet"));
+        loop.schedule(() -> done.add("timed"), 1_000);
+        loop.stop(null);
+        run();
 
-        assertThat(call.result()).isCompletedWithValue(false);
-        assertThat(engine.events).containsExactly(new GroupEvent.Stop(null));
+        assertThat(done).containsExactly("refused");
+        assertThat(member.events).isEmpty();
+        assertThat(member.tickCount).isZero();
+        assertThat(member.stopCount).isOne();
     }
 
     @Test
-    void stoppedGroupStillTakesAnObserver() {
-        var add = new GroupEvent.AddObserver(new RaftObserver() {});
-        post(new GroupEvent.Stop(null));
-        post(add);
+    void stoppedGroupIsStillInspected() {
+        var inspect = new GroupEvent.Inspect(() -> {});
+        loop.stop(null);
+        post(inspect);
 
-        assertThat(engine.events).endsWith(add);
+        assertThat(member.events).containsExactly(inspect);
     }
 
     @Test
     void callIsRefusedAlthoughTheNodeLoopHasClosed() {
-        var call = new GroupEvent.AwaitVersion(2, new CompletableFuture<>());
-        post(new GroupEvent.Stop(null));
+        loop.stop(null);
+        run();
         member.nodeLoop.close();
         loop.post(call);
 
-        assertThat(call.result()).isCompletedWithValue(false);
+        assertThat(done).containsExactly("refused");
     }
 
     @Test
     void firstFailureStopsTheGroup() {
-        post(new GroupEvent.LogUnreadable());
-        post(new GroupEvent.Stop(new IOException("later")));
+        var bug = new IllegalStateException("a bug in a part");
+        loop.post(() -> {
+            throw bug;
+        });
+        run();
+        loop.fail(new IOException("later"));
+        run();
 
-        assertThat(engine.failures).singleElement().isInstanceOf(IllegalStateException.class);
-        assertThat(engine.events).containsExactly(new GroupEvent.Stop(engine.failures.get(0)));
+        assertThat(member.failures).containsExactly(bug);
+        assertThat(member.stopCount).isOne();
     }
 
     private void post(GroupEvent event) {
         loop.post(event);
-        member.loops.runFor(Duration.ofSeconds(1));
+        run();
     }
 
-    private static final class Recorder implements GroupLoop.Engine {
-        private final List<GroupEvent> events = new ArrayList<>();
-        private final List<Throwable> failures = new ArrayList<>();
-        private boolean isIdle = true;
-
-        @Override
-        public void step(GroupEvent event) {
-            if (event instanceof GroupEvent.LogUnreadable) {
-                throw new IllegalStateException("a bug in a part");
-            }
-            events.add(event);
-        }
-
-        @Override
-        public boolean enqueue(GroupEvent.CoreInput input) {
-            return true;
-        }
-
-        @Override
-        public void stopCore() {}
-
-        @Override
-        public boolean isIdle() {
-            return isIdle;
-        }
-
-        @Override
-        public void failed(Throwable failure) {
-            failures.add(failure);
-        }
+    private void run() {
+        member.loops.runFor(Duration.ofSeconds(1));
     }
 }

@@ -4,7 +4,6 @@ package io.jangada.raftnode.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.raftnode.state.GroupEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +37,11 @@ class LeaderDrainTest {
         return LeaderDrain.begin(loops.loop("node", thrown -> {
             throw new AssertionError(thrown);
         }), Collections.nCopies(groups,
-                event -> begun.add(((GroupEvent.StepDown) event).result())));
+                () -> {
+                    CompletableFuture<Boolean> handOver = new CompletableFuture<>();
+                    begun.add(handOver);
+                    return handOver;
+                }));
     }
 
     private Duration timeUntil(CompletableFuture<Void> over) {

@@ -6,29 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.RoleName;
 import io.jangada.raft.SoftState;
+import io.jangada.raft.model.Message;
 import io.jangada.raftnode.TransferResult;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Sleep;
 import io.jangada.raftnode.state.TestGroup;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class OpenTransfersTest {
     private final TestGroup member = new TestGroup();
-    private final Leadership leadership = new Leadership(member.group, _ -> true,
-            member.effects::add, new Sleep(member.group, member.effects::add, member.heartbeats));
-    private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
+    private final Leadership leadership = new Leadership(member.group, member.inbox,
+            new Sleep(member.group, member.heartbeats, () -> false));
+    private final CompletableFuture<TransferResult> result = transferToMember3();
 
-    @BeforeEach
-    void transferToMember3() {
-        leadership.transfer(new GroupEvent.TransferLeadership(3, result));
+    private CompletableFuture<TransferResult> transferToMember3() {
+        member.group.node().step(new Message.Heartbeat(2, 1, 1, 0, 0));
+        CompletableFuture<TransferResult> begun = leadership.transfer(3);
+        member.loops.runFor(Duration.ZERO);
+        return begun;
     }
 
     @Test
     void transferEndsWhenItsTargetLeads() {
-        assertThat(member.effects).containsExactly(new GroupEffect.TransferLeader(3, result));
+        assertThat(member.sent).filteredOn(Message.TransferLeader.class::isInstance).hasSize(1);
         follow(2);
         assertThat(result).isNotDone();
 

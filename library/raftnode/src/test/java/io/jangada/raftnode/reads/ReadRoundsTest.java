@@ -8,11 +8,11 @@ import io.jangada.raft.ReadState;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.state.AppliedIndex;
-import io.jangada.raftnode.state.GroupEffect;
-import io.jangada.raftnode.state.GroupEvent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -23,11 +23,11 @@ class ReadRoundsTest {
     private static final int READS_MAX = 10;
     private static final long APPLIED = 5;
 
-    private final List<GroupEvent> posted = new ArrayList<>();
+    private final Queue<Runnable> posted = new ArrayDeque<>();
     private final List<Bytes> asked = new ArrayList<>();
     private final List<Long> confirmed = new ArrayList<>();
     private final Set<AppliedIndex.Waiter> waiting = new HashSet<>();
-    private final ReadRounds rounds = new ReadRounds(posted::add, this::take, new AppliedIndex() {
+    private final ReadRounds rounds = new ReadRounds(posted::add, asked::add, new AppliedIndex() {
         @Override
         public long index() {
             return APPLIED;
@@ -45,13 +45,9 @@ class ReadRoundsTest {
         }
     }, 77, READS_MAX, RETRY_TICKS);
 
-    private void take(GroupEffect effect) {
-        asked.add(((GroupEffect.ReadIndex) effect).context());
-    }
-
     private void run() {
-        while (posted.remove(new GroupEvent.ReadsQueued())) {
-            rounds.begin();
+        while (!posted.isEmpty()) {
+            posted.remove().run();
         }
     }
 

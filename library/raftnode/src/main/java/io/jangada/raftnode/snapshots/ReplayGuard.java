@@ -1,9 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.log;
+package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.SkippedEntries;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,17 +19,20 @@ final class ReplayGuard {
     private static final int WAKING_ATTEMPTS = 3;
 
     private final Group group;
-    private final Compaction compaction;
+    private final LongConsumer force;
     private final SkippedEntries skipped;
     private final LongSupplier limitedToIndex;
     private long undisputedTicks;
     private long attemptTick;
     private int attemptCount;
 
-    /** @param limitedToIndex the index up to which the configured limits of sessions have decided; 0 for none */
-    ReplayGuard(Group group, Compaction compaction, LongSupplier limitedToIndex) {
+    /**
+     * @param force see {@link Compaction#force}
+     * @param limitedToIndex the index up to which the configured limits of sessions have decided; 0 for none
+     */
+    ReplayGuard(Group group, LongConsumer force, LongSupplier limitedToIndex) {
         this.group = group;
-        this.compaction = compaction;
+        this.force = force;
         skipped = group.skipped();
         this.limitedToIndex = limitedToIndex;
     }
@@ -40,7 +44,7 @@ final class ReplayGuard {
         if (index < group.status().firstIndex()) {
             attemptCount = 0;
         } else if (nowTick >= attemptTick && group.core().basicStatus().applied() >= index) {
-            compaction.force(index);
+            force.accept(index);
             attemptTick = nowTick + group.ticksIn(RETRY_NANOS);
             attemptCount++;
         }
