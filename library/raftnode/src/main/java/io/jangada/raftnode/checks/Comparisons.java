@@ -166,7 +166,7 @@ public final class Comparisons implements GroupPart {
                             + group.id() + " index=" + found.index() + " members="
                             + hex(found.differing()));
         }
-        group.tell(one -> one.membersDiffer(found));
+        group.observers().tell(one -> one.membersDiffer(found));
     }
 
     static String hex(Collection<Long> members) {

@@ -119,7 +119,7 @@ public final class LossDetection {
         LongPredicate isCommitKnown = peer -> hasCommitted.test(peer)
                 || Generations.isPastStart(
                         new EntryId(group.status().term(), core.get().hardState().commit()));
-        var rejoin = new Rejoin(group, inbox, proposals, bindings);
+        var rejoin = new Rejoin(group, proposals, bindings);
         return new ReportedGroup(group, inbox, storage, new Acknowledgements(),
                 new FirstEntries(group, inbox, right, isCommitKnown,
                         peer -> peers.isConnected(peer) && ledger.hasOwnLog(peer, group.id())),

@@ -3,7 +3,6 @@ package io.jangada.raftnode.host;
 
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Laziness;
 import java.util.Map;
@@ -89,7 +88,7 @@ final class CommitNotices {
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            inbox.schedule(() -> inbox.handle(new GroupEvent.Inspect(this::due)), HELD_NANOS);
+            inbox.schedule(this::due, HELD_NANOS);
         }
     }
 

@@ -216,7 +216,7 @@ public final class GroupLog implements GroupPart, WalClient {
         group.readFailed();
         long before = storage.firstIndexInMemory() - 1;
         writer.stored(group.id()).supply(LogTail.entriesAfter(storage, before));
-        inbox.handle(new GroupEvent.CompactionWanted(before));
+        inbox.post(new GroupEvent.CompactionWanted(before));
     }
 
     /** Queues durable {@code appends} for {@link #nextDurable}. */

@@ -56,7 +56,7 @@ record PageReader(Group group, Inbox inbox, GroupStorage storage, StoredGroup st
                         + " WAL, so followers that need them get a snapshot instead. Check the disk\"",
                 failure);
         group.readFailed();
-        inbox.handle(new GroupEvent.CompactionWanted(applied));
+        inbox.post(new GroupEvent.CompactionWanted(applied));
         storage.pages().loaded(List.of());
     }
 }

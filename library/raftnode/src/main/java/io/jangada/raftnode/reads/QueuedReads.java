@@ -63,7 +63,7 @@ public final class QueuedReads {
 
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
-            inbox.postQuietly(() -> inbox.schedule(this::expire, timeoutNanos));
+            inbox.schedule(this::expire, timeoutNanos);
         }
     }
 

@@ -121,8 +121,7 @@ public record GroupRepair(Group group, Inbox inbox, Fence fence,
                 LOGGER.log(group.level(level, "cannot record the repair of a member on disk"),
                         "cannot record the repair of a member on disk; retrying every second group="
                                 + group.id() + " error=" + failed);
-                inbox.post(() -> inbox.schedule(() -> inbox.handle(new GroupEvent.BindingClaimed()),
-                        RETRY_NANOS));
+                inbox.schedule(this::saveBindings, RETRY_NANOS);
             }
         });
     }

@@ -14,7 +14,6 @@ import io.jangada.raftnode.protocol.internal.Report.Loss;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.CatchUpRounds;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -34,7 +33,6 @@ public final class Rejoin {
     private static final Logger LOGGER = System.getLogger(Rejoin.class.getName());
 
     private final Group group;
-    private final Inbox inbox;
     private final Proposals<?> proposals;
     private final Bindings bindings;
     private final StuckElection stuck;
@@ -42,9 +40,8 @@ public final class Rejoin {
     private final Map<Long, CatchUpRounds> rounds = new HashMap<>();
     private @Nullable CompletableFuture<MembershipResult> lastChange;
 
-    public Rejoin(Group group, Inbox inbox, Proposals<?> proposals, Bindings bindings) {
+    public Rejoin(Group group, Proposals<?> proposals, Bindings bindings) {
         this.group = group;
-        this.inbox = inbox;
         this.proposals = proposals;
         this.bindings = bindings;
         stuck = new StuckElection(group);
@@ -152,6 +149,5 @@ public final class Rejoin {
                 group.id(), Long.toHexString(step.nodeId()), step.type());
         lastChange = new CompletableFuture<>();
         proposals.proposeAsLeader(change, lastChange);
-        var _ = lastChange.thenRun(() -> inbox.post(group::changeEnded));
     }
 }

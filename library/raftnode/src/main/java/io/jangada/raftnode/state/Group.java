@@ -12,7 +12,6 @@ import io.jangada.raft.tracker.ProgressState;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.StateComparison;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.peers.PeerHealth;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -177,14 +175,14 @@ public final class Group {
         if (isNewLeader) {
             listener.get().leaderChanged(leader);
             listener.get().rebalance();
-            tell(one -> one.leaderChanged(leader, term));
+            observers.tell(one -> one.leaderChanged(leader, term));
             actOnDisks(before);
             if (leader == memberId && apply.state().mustNotLead()) { // Raft's elections look only at the logs.
                 listener.get().giveUpLeadership();
             }
         }
         if (role != before.role()) {
-            tell(one -> one.roleChanged(role, term));
+            observers.tell(one -> one.roleChanged(role, term));
         }
     }
 
@@ -193,23 +191,14 @@ public final class Group {
         if (role == RoleName.LEADER && appliedTerm == term && servedTerm == 0) {
             servedTerm = term;
             publish();
-            tell(one -> one.leadershipBegan(appliedTerm));
+            observers.tell(one -> one.leadershipBegan(appliedTerm));
         }
     }
 
     private void maybeTellLeadershipEnded(GroupStatus before) {
         if (before.servedTerm() != 0 && servedTerm == 0) {
-            tell(one -> one.leadershipEnded(before.servedTerm()));
+            observers.tell(one -> one.leadershipEnded(before.servedTerm()));
         }
-    }
-
-    public void changeEnded() {
-        listener.get().removed();
-    }
-
-    public void tell(Consumer<RaftObserver> news) {
-        listener.get().removed();
-        observers.tell(news);
     }
 
     /** Returns whether the group moves away from this host: this member is removed, or gives up its vote. */
@@ -247,7 +236,8 @@ public final class Group {
         isRemoved = true;
         isRemovalConfirmed = true;
         publish();
-        tell(one -> one.removedBy(peer));
+        listener.get().removed();
+        observers.tell(one -> one.removedBy(peer));
     }
 
     public void votingRightChanged(boolean mayVote) {
@@ -294,7 +284,7 @@ public final class Group {
             listener.get().giveUpLeadership();
         }
         if (before.refusal().isPresent() != (refusal != null)) {
-            tell(one -> one.diskFull(refusal != null));
+            observers.tell(one -> one.diskFull(refusal != null));
         }
     }
 
