@@ -210,7 +210,7 @@ public final class RaftNode<R> {
      *     written, and with an {@link IllegalStateException} if the group stops, or this member was removed or has no state yet
      */
     public CompletableFuture<GroupExport> export(Path file) {
-        return running.get().export(file);
+        return running.get().recovery().export(file);
     }
 
     /**
@@ -224,7 +224,7 @@ public final class RaftNode<R> {
      *     survivor should recover it, if this member has no state, or if the group stops for another reason
      */
     public CompletableFuture<RecoveryPlan> planRecovery() {
-        return running.get().planRecovery().thenApply(RecoveryPlan::new);
+        return running.get().recovery().plan().thenApply(RecoveryPlan::new);
     }
 
     /**

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.Ready;
 import io.jangada.raftnode.EventLoop;
@@ -24,13 +23,13 @@ class OneInboxTest {
     private static final Set<String> CORE_QUERIES = Set.of("term", "termAt", "leader",
             "basicStatus", "status", "logPositions", "hasReady");
 
-    /** {@code RunningNode} only prepares it. */
+    /** {@code LoadedGroup} only prepares it. */
     @Test
     void partsChangeTheCoreOnlyThroughItsQueues() {
         assertThat(origins(accesses()
                 .filter(access -> access.getTargetOwner().isEquivalentTo(RawNode.class)
                         && !CORE_QUERIES.contains(access.getName()))))
-                .containsExactly("Core", "RunningNode");
+                .containsExactly("Core", "LoadedGroup");
     }
 
     /** The others only watch. */
@@ -43,10 +42,12 @@ class OneInboxTest {
 
     /** Every other class gets the parts that it uses as arguments. */
     @Test
-    void onlyTheAssemblyReadsThePartsOfAHost() {
-        assertThat(origins(accesses().filter(access -> access instanceof JavaFieldAccess
-                && access.getTargetOwner().getName().equals(RAFTNODE + "host.OpenHost"))))
-                .containsExactly("OpenHost", "RunningNode");
+    void onlyTheAssemblySeesAllPartsOfAHost() {
+        Set<String> shared = Set.of("HostLoops", "HostDisk", "HostPeers", "HostRepair");
+        assertThat(origins(accesses()
+                .filter(access -> shared.contains(access.getTargetOwner().getSimpleName())
+                        && !shared.contains(access.getOriginOwner().getSimpleName()))))
+                .containsExactly("GroupRecovery", "LoadedGroup", "OpenHost", "RunningNode");
     }
 
     /** The exceptions serve the whole host, or outlive their group. */

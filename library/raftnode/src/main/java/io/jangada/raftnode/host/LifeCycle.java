@@ -102,6 +102,10 @@ public final class LifeCycle {
         this.assembly = assembly;
     }
 
+    GroupData data() {
+        return data;
+    }
+
     /** Finds the stored groups. Called once, before the network starts. */
     void open(Wal wal) throws IOException {
         data.lossScope().open();
@@ -202,7 +206,7 @@ public final class LifeCycle {
 
     /* A group is the child of a split if a state machine gives it a state while it applies a command. */
     private OptionalLong applyingGroup() {
-        return groups.all().stream().filter(node -> node.isApplyingOnThisThread())
+        return groups.all().stream().filter(RunningNode::isApplyingOnThisThread)
                 .mapToLong(node -> node.group().id()).findFirst();
     }
 

@@ -98,7 +98,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
             }
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
-                        group(asked.group()).map(node -> node.survivor().logEnd(from))
+                        group(asked.group()).map(node -> node.recovery().survivor().logEnd(from))
                                 .orElse(Bytes.EMPTY)));
             case PeerMessage.HistoryWanted asked -> answer(asked.number(), reply,
                     newGroups.history(asked.group(), asked.generation(), asked.route()));

@@ -1,20 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.ConfChangeRefusal;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.RaftTracer;
-import io.jangada.raft.RawNode;
 import io.jangada.raft.Ready;
 import io.jangada.raft.SoftState;
 import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.model.EntryId;
-import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Channels;
 import io.jangada.raft.node.NodeStoppedException;
@@ -23,34 +18,22 @@ import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupDetails;
-import io.jangada.raftnode.GroupExport;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.SnapshotProgress;
-import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
-import io.jangada.raftnode.checks.CommitWatch;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.FailureLog;
 import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.checks.OwnChecksum;
 import io.jangada.raftnode.checks.Watchdog;
-import io.jangada.raftnode.creation.FirstTerm;
 import io.jangada.raftnode.creation.NewGroups;
-import io.jangada.raftnode.disaster.OwnSurvivor;
-import io.jangada.raftnode.disaster.RecoveryPlanner;
-import io.jangada.raftnode.export.ExportTarget;
-import io.jangada.raftnode.export.FailedExport;
-import io.jangada.raftnode.export.RunningExport;
 import io.jangada.raftnode.filter.Drops;
 import io.jangada.raftnode.filter.MessageGate;
 import io.jangada.raftnode.filter.Situations;
 import io.jangada.raftnode.leadership.Leadership;
-import io.jangada.raftnode.log.GroupLoader;
 import io.jangada.raftnode.log.GroupLog;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.GuardedFuture;
@@ -60,8 +43,6 @@ import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.proposals.OwnSession;
 import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
-import io.jangada.raftnode.protocol.internal.Generations;
-import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.repair.Fence;
@@ -73,40 +54,30 @@ import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.Compaction;
-import io.jangada.raftnode.snapshots.FileSets;
 import io.jangada.raftnode.snapshots.OldData;
-import io.jangada.raftnode.snapshots.Saves;
 import io.jangada.raftnode.snapshots.Snapshots;
-import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.Agreement;
-import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Core;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
-import io.jangada.raftnode.state.OwnHistory;
 import io.jangada.raftnode.state.Sleep;
-import io.jangada.raftnode.status.internal.MemberDetails;
 import io.jangada.raftnode.storage.GroupStorage;
-import io.jangada.raftnode.trace.Inspection;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -120,33 +91,22 @@ public final class RunningNode<R> {
     private static final Logger LOGGER = System.getLogger(RunningNode.class.getName());
 
     private final OpenHost host;
-    private final StateMachine<R> machine;
-    private final Timeline timeline;
-    private final GroupPeers peers;
-    private final GroupStorage storage;
-    private final RawNode raw;
     private final Group group;
     private final GroupLoop loop;
     private final GroupEngine engine;
     private final GroupParts parts;
+    private final MessageGate gate;
     private final ApplyLoop applyLoop;
     private final EntryApplier<R> applier;
-    private final Proposals<R> proposals;
-    private final DataReplacement replacement;
     private final ReportedGroup reported;
-    /** The end of the stored log, if this start has left it out. */
-    private final EntryId leftOut;
+    private final Proposals<R> proposals;
     private final SessionProposals<R> sessions;
     private final OwnSession ownSession;
     private final Comparisons comparisons;
+    private final GroupProblems problems;
+    private final GroupRecovery recovery;
     /** Empty unless this member is one of several founders with a first state. */
     private final Optional<FirstStates> firstStates;
-    private final Diagnosis diagnosis;
-    private final CommitWatch commitWatch;
-    private final MessageGate gate;
-    private final FounderCheck founderCheck;
-    /** Completes when the group has stopped. */
-    private final CompletableFuture<Void> ended = new GuardedFuture<>();
     /** Null unless the state is a {@code DirectoryState}. */
     private final @Nullable WorkingState<?> working;
     /** Whether the peers may send messages. Written by the thread that starts the group, read by the network's threads. */
@@ -160,150 +120,132 @@ public final class RunningNode<R> {
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
             FounderCheck.Choice choice) throws IOException {
         this.host = host;
-        this.machine = machine;
+        HostSettings settings = host.settings();
+        HostLoops loops = host.loops();
+        HostDisk disk = host.disk();
+        HostPeers others = host.others();
+        HostRepair losses = host.repair();
         long id = config.group();
-        long memberId = host.settings.memberId();
-        RandomGenerator random = host.settings.random();
+        long memberId = settings.memberId();
         SessionSetup setup = SessionSearch.in(machine).orElse(null);
         // An observer or a state machine may start a group, so this may be a shared thread.
         StateMachine<R> guarded = GuardedMachine.of(machine, setup);
-
-        // What the disk has.
-        peers = new GroupPeers(id, host.peers, host.storedMembers, host.fileWork);
-        working = host.snapshots.maybeAttach(host.writer.stored(id), guarded, random);
-        Saves saves = working == null ? null : working.saves();
-        OptionalLong firstChecksum = host.snapshots.firstState(id)
-                .read(host.writer.stored(id).hardState().term());
-        FileSets sets = host.snapshots.setsFor(id, guarded, saves, random);
-        var check = new StartCheck(config, host.writer.stored(id), host.snapshots, guarded, working,
-                sets, new StartCheck.Host(memberId, host.lifeCycle().isDeclaredNew(id),
-                        host.writer.hasGroups(), () -> host.lossScope.coversBeginning(id),
-                        host.memberFile.has(id), !host.settings.stateDirectories().isEmpty()));
-        storage = new GroupStorage(() -> compaction().snapshot(), host.slabs,
-                config.limits().logBytesMax(), host.logMemory, host.scheduler.newFlow());
-        Bindings bindings = new Bindings(id, host.bindings);
-        GroupLoader.LogWriter marks = (resets, mark, state) -> host.data.writeNow(id, resets, mark,
-                state);
-        var loader = new GroupLoader(config, marks, memberId, host.writer,
-                host.memberFile::add, host.storedMembers::hadOthers, host.bursts, bindings,
-                saves != null);
-        var loaded = host.volumes.separates(host.writer.stored(id))
-                ? loader.loadNeither(check.withoutState(), storage, agreement)
-                : loader.load(check.plan(), storage, agreement);
-        AppliedState applied = loaded.applied();
-        EntryId end = new EntryId(storage.durable().term(),
-                loaded.isMismatched() ? host.writer.stored(id).lastIndex() : storage.lastIndex());
-        leftOut = loaded.isMismatched() ? LogMatching.last(host.writer.stored(id)) : EntryId.ZERO;
-        if (bindings.keepsStrayMark(end)) {
-            host.memberFile.add(id); // An earlier release may have ended the loss, and kept the entries.
-        }
-        OwnHistory history = new OwnHistory(id, host.histories);
-        history.load(host.writer.stored(id), applied.index());
-        if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
-            storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
-        }
+        var peers = new GroupPeers(id, others.known(), others.storedMembers(), loops.fileWork());
+        var loaded = LoadedGroup.load(host, config, guarded, agreement,
+                () -> compaction().snapshot());
+        GroupStorage storage = loaded.storage();
+        AppliedState applied = loaded.log().applied();
+        working = loaded.working();
 
         // The core, the shared state, and the way in.
-        CoreOutput output = new CoreOutput();
-        timeline = new Timeline(host.settings.tracing(), memberId, host.clock);
-        raw = new RawNode(CoreConfig.of(config, memberId, loaded, random.nextLong(),
-                timeline.tracer(output)));
-        if (check.hasUnmarkedState() && !Generations.isPastStart(end)) {
-            raw.skipTerms(LogMatching.termsToSkip(random));
-        }
-        Core core = new Core(raw, output, host.suspendableClock, output);
-        var health = new PeerHealth(id, host.peers, host.heartbeats,
-                peer -> host.ledger.log(peer, reported()).isIntact(group().status().membership())
+        var output = new CoreOutput();
+        var timeline = new Timeline(settings.tracing(), memberId, loops.clock());
+        var core = new Core(loaded.newCore(config, settings, timeline.tracer(output)), output,
+                loops.suspendableClock(), output);
+        var health = new PeerHealth(id, others.known(), others.heartbeats(),
+                peer -> losses.ledger().log(peer, reported())
+                        .isIntact(group().status().membership())
                         && !reported().otherHistories().includes(peer));
-        group = new Group(config, memberId, core, core.term(), applied, health, history,
-                SessionSearch.standIn(machine), host.clock, host.bursts, this::parts);
-        loop = new GroupLoop(group, host.nodeLoop, host.ticks, this::engine, this::parts);
-        applyLoop = host.applyPool.newLoop(group::isStopped, loop::fail, saves != null);
-        Sleep sleep = new Sleep(group, host.heartbeats, () -> host.memberFile.isQueued(id));
+        group = new Group(config, memberId, core, core.term(), applied, health, loaded.history(),
+                SessionSearch.standIn(machine), loops.clock(), loops.bursts(), this::parts);
+        loop = new GroupLoop(group, loops.node(), loops.ticks(), this::engine, this::parts);
+        applyLoop = loops.apply().newLoop(group::isStopped, loop::fail, working != null);
+        var sleep = new Sleep(group, others.heartbeats(), () -> losses.memberFile().isQueued(id));
 
         // The parts of the Raft thesis.
         proposals = new Proposals<>(group, loop, applyLoop, agreement,
-                host.introductions.versions(), setup, host.network(), host.instruments, random);
+                losses.introductions().versions(), setup, others.network(), loops.instruments(),
+                settings.random());
         applier = new EntryApplier<>(group, loop, guarded, applyLoop, applied.index(), agreement,
-                host.writer, proposals, timeline);
-        var start = new VotingRight.Start(config, memberId, end, loaded.lastChange(),
-                random.nextLong(), loaded.isMismatched(), loaded.mayHaveLed(memberId));
-        reported = host.lossDetection.newGroup(group, loop, proposals, storage, start, bindings);
+                disk.writer(), proposals, timeline);
+        reported = losses.lossDetection().newGroup(group, loop, proposals, storage,
+                new VotingRight.Start(config, memberId, loaded.end(), loaded.log().lastChange(),
+                        settings.random().nextLong(), loaded.log().isMismatched(),
+                        loaded.log().mayHaveLed(memberId)),
+                loaded.bindings());
         GroupRepair repair = reported.repair();
-        Reads reads = new Reads(group, loop, applyLoop, storage, applier, host.suspendableClock,
-                random.nextLong(), repair.votingRight()::hasLoss);
-        GroupLog log = new GroupLog(group, loop, storage, host.writer, applier, timeline);
-        Snapshots snapshots = new Snapshots(group, loop, host.sharedSnapshots, sets, working,
-                guarded.isPersistent(), applier, log.retention(), peers, agreement, bindings,
-                repair);
-        comparisons = new Comparisons(group, loop, host.questions,
-                new OwnChecksum(saves == null || guarded.isComparable(), setup, applier),
-                host.settings.version(), guarded.isComparable());
-        Compaction compaction = new Compaction(group, loop, log, snapshots, applier,
-                host.sharedSnapshots.slots(), () -> setup == null ? 0 : setup.configuredToIndex(),
+        var reads = new Reads(group, loop, applyLoop, storage, applier, loops.suspendableClock(),
+                settings.random().nextLong(), repair.votingRight()::hasLoss);
+        var log = new GroupLog(group, loop, storage, disk.writer(), applier, timeline);
+        var snapshots = new Snapshots(group, loop, disk.snapshots(), loaded.sets(), working,
+                guarded.isPersistent(), applier, log.retention(), peers, agreement,
+                loaded.bindings(), repair);
+        comparisons = new Comparisons(group, loop, others.questions(),
+                new OwnChecksum(working == null || guarded.isComparable(), setup, applier),
+                settings.version(), guarded.isComparable());
+        var compaction = new Compaction(group, loop, log, snapshots, applier,
+                disk.snapshots().slots(), () -> setup == null ? 0 : setup.configuredToIndex(),
                 comparisons::snapshotTaken);
-        var oldData = new OldData(host.snapshots, host.writer.stored(id), host.settings.identity(),
-                host.settings.wal(), working, group::isStopped);
-        boolean hasOwnStorage = guarded.isPersistent() && working == null;
-        boolean hasUnusedState = check.hasUnusedState();
-        firstStates = firstChecksum.stream()
-                .mapToObj(checksum -> new FirstStates(group, host.questions, checksum)).findAny();
-        replacement = new DataReplacement(repair, log, snapshots, compaction, peers, applier,
-                applyLoop,
-                new DataReplacement.Files(oldData,
-                        () -> hasOwnStorage && (applier.index() > 0 || hasUnusedState),
-                        firstStates, host.volumes, host.memberFile, host.fileTasks));
-        Leadership leadership = new Leadership(group, loop, sleep);
+        var leadership = new Leadership(group, loop, sleep);
         var membership = new MembershipCalls(group, loop, proposals, leadership.handOver(),
-                host.peers, host.questions, reads::readIndex, compaction::obstacleToSending);
-        sessions = new SessionProposals<>(group, proposals, setup, host.introductions.clocks(),
-                host.bursts);
-        ownSession = new OwnSession(group, loop, sessions, host.clock);
+                others.known(), others.questions(), reads::readIndex,
+                compaction::obstacleToSending);
+        sessions = new SessionProposals<>(group, proposals, setup, losses.introductions().clocks(),
+                loops.bursts());
+        ownSession = new OwnSession(group, loop, sessions, loops.clock());
 
-        // Work that may wait, and checks of the program.
-        Outbox outbox = new Outbox(group, loop, host.network(), snapshots, repair.fence(), timeline,
-                message -> host.lossDetection.withholds(reported, message));
-        LazyApplies applies = new LazyApplies(group.laziness(), memberId, applier);
-        diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
-                reported.firstEntries(), host.peers, host.volumes);
-        commitWatch = new CommitWatch(group, host.ledger, this::mayStayBehind);
-        founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
-                host.ledger, choice);
+        // Lost data, and checks of the program.
+        var oldData = new OldData(disk.snapshots().directory(), disk.writer().stored(id),
+                settings.identity(), settings.wal(), working, group::isStopped);
+        boolean hasOwnStorage = guarded.isPersistent() && working == null;
+        boolean hasUnusedState = loaded.check().hasUnusedState();
+        firstStates = loaded.firstChecksum().stream()
+                .mapToObj(checksum -> new FirstStates(group, others.questions(), checksum))
+                .findAny();
+        var replacement = new DataReplacement(repair, log, snapshots, compaction, peers, applier,
+                applyLoop, new DataReplacement.Files(oldData,
+                        () -> hasOwnStorage && (applier.index() > 0 || hasUnusedState),
+                        firstStates, losses.volumes(), losses.memberFile(), loops.fileTasks()));
+        var diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
+                reported.firstEntries(), others.known(), losses.volumes());
+        var founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
+                losses.ledger(), choice);
+        Supplier<FailureLog> failureLog = () -> new FailureLog(group, machine,
+                applier.failed().orElse(null));
+        problems = new GroupProblems(reported, this::status, failureLog, diagnosis, founderCheck,
+                disk.writer(), losses.ledger(), snapshots, replacement, firstStates);
+        recovery = new GroupRecovery(this, machine, applyLoop, applier, loaded.leftOut());
+
+        // The ways from and to the peers, and the engine.
         gate = new MessageGate(reported,
-                new Situations(reported, core.node()::status, host.lossDetection, host.ledger,
-                        host.writer),
-                new Drops(reported, proposals.forwarded(), host.peers, host.lossDetection,
-                        host.recoveries, host.instruments),
+                new Situations(reported, core.node()::status, losses.lossDetection(),
+                        losses.ledger(), disk.writer()),
+                new Drops(reported, proposals.forwarded(), others.known(), losses.lossDetection(),
+                        losses.recoveries(), loops.instruments()),
                 timeline, sleep, peers, leadership.handOver(), applier, snapshots);
+        var outbox = new Outbox(group, loop, others.network(), snapshots, repair.fence(), timeline,
+                message -> losses.lossDetection().withholds(reported, message));
+        var applies = new LazyApplies(group.laziness(), memberId, applier);
         var news = new HostNews(group, loop, sleep, proposals.lost(), repair, replacement,
                 diagnosis, snapshots, timeline);
         List<GroupPart> all = Stream.concat(
                 Stream.of(news, sleep, outbox, applies, sessions, ownSession, proposals, reads,
                         repair, replacement, membership, log,
                         new IdleMemory(loop, log, compaction, applier, proposals), compaction,
-                        snapshots, comparisons, diagnosis, commitWatch, leadership, founderCheck),
+                        snapshots, comparisons, diagnosis, problems.commitWatch(), leadership,
+                        founderCheck),
                 firstStates.stream()).toList();
         parts = new GroupParts(group, all, log, sleep, repair, leadership, membership,
-                host.introductions, host.balancer, this::failureLog, ended);
+                losses.introductions(), others.balancer(), failureLog, new GuardedFuture<>());
         engine = new GroupEngine(group, proposals, reads, membership, outbox, log, applies,
-                new ConfChanges(group, loop, applier, peers, repair, host.formerGroups), snapshots,
-                compaction, news, timeline, new LogListeners(), host.nodeLoop);
+                new ConfChanges(group, loop, applier, peers, repair, others.formerGroups()),
+                snapshots, compaction, news, timeline, new LogListeners(), loops.node());
 
         storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
         snapshots.dropBefore(storage.firstIndex());
         peers.start(applied.confState(), group.members(), storage.durable().index());
         LOGGER.log(group.level(Level.INFO, "group started"),
                 "group started group={0,number,#} member={1} applied={2} last={3}", id,
-                Long.toHexString(memberId), applied.last(), end.index());
+                Long.toHexString(memberId), applied.last(), loaded.end().index());
     }
 
     /** Lets the group run. The host's registry must have it. */
     void start() {
         lineageChanged();
-        host.writer.serve(engine.log());
-        host.introductions.groupStarted(reported);
+        host.writer().serve(engine.log());
+        host.repair().introductions().groupStarted(reported);
         loop.post(() -> {
-            group.observers().add(host.instruments.observer(group.id()));
+            group.observers().add(host.loops().instruments().observer(group.id()));
             reported.votingRight().advance();
             host.groupBegins();
             loop.start();
@@ -314,7 +256,7 @@ public final class RunningNode<R> {
 
     /** Gives the {@link Fence} the host's record of this group. */
     void lineageChanged() {
-        reported.fence().follow(host.generations.of(group.id()));
+        reported.fence().follow(host.repair().generations().of(group.id()));
         reported.repair().maybeFence();
     }
 
@@ -370,70 +312,8 @@ public final class RunningNode<R> {
                 : comparisons.answer(asked.index(), asked.programVersion());
     }
 
-    public CompletableFuture<GroupExport> export(Path file) {
-        var target = new ExportTarget(group, host.settings.clusterId(), host.settings.disk(),
-                requireNonNull(file, "file"));
-        if (group.isStopped()) {
-            return ended.thenCompose(_ -> group.status().failure().isPresent()
-                    ? host.lifeCycle().atRest(this,
-                            () -> new FailedExport(target, host.data, machine, status().commit())
-                                    .write())
-                    : CompletableFuture.failedFuture(target.refusal("the group has stopped")));
-        }
-        CompletableFuture<GroupExport> done = new GuardedFuture<>();
-        loop.post(() -> new RunningExport(target, this::status, storage, applyLoop, applier,
-                reads(), reported.votingRight().hasLoss()).begin(done));
-        CompletableFuture<?> _ = ended
-                .thenRun(() -> done.completeExceptionally(target.refusal("the group has stopped")));
-        return done;
-    }
-
-    public CompletableFuture<RecoveryPlanner.Plan> planRecovery() {
-        return new RecoveryPlanner(survivor(), host.data, host.peers, host.questions, host.nodeLoop,
-                change -> host.lifeCycle().atRest(this, change)).plan(ended, host.closed);
-    }
-
-    OwnSurvivor survivor() {
-        return new OwnSurvivor(group, this::status, storage, reads(), snapshots(),
-                reported.votingRight(), leftOut);
-    }
-
     public GroupDetails details() {
-        RaftStatus status = status();
-        List<GroupProblem> problems = causes(status);
-        if (problems.isEmpty()) {
-            commitWatch.problem().ifPresent(problems::add);
-        }
-        return new MemberDetails(group.id(), Generations.of(status.last().term()),
-                host.settings.version(), status, diagnosis.followers(), problems);
-    }
-
-    private boolean mayStayBehind() {
-        return !causes(status()).isEmpty()
-                || snapshots().progress().stream().map(SnapshotProgress::step)
-                        .anyMatch(step -> step == Step.RECEIVING || step == Step.RESTORING);
-    }
-
-    /* The problems whose cause this member knows. */
-    private List<GroupProblem> causes(RaftStatus status) {
-        List<GroupProblem> problems = new ArrayList<>(
-                diagnosis.problems(status, failureLog().entries()));
-        founderCheck.explainWait(status.last()).ifPresent(
-                why -> problems.add(new MemberDetails.Problem(GroupProblem.OUTNUMBERED, why)));
-        host.writer.unreadable(group.id()).ifPresent(
-                why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
-        if (!status.stopped()) {
-            reported.otherHistories().explain().ifPresent(why -> problems
-                    .addFirst(new MemberDetails.Problem(GroupProblem.OTHER_HISTORY, why)));
-            problems.addAll(snapshots().problems());
-            replacement.problem().ifPresent(problems::add);
-            firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);
-        }
-        return problems;
-    }
-
-    private FailureLog failureLog() {
-        return new FailureLog(group, machine, applier.failed().orElse(null));
+        return problems.details(host.settings().version());
     }
 
     public RaftStatus status() {
@@ -453,7 +333,7 @@ public final class RunningNode<R> {
         Channels channels = group.node().channels(); // The node loop would see them empty.
         CompletableFuture<Inside> result = new GuardedFuture<>();
         loop.post(new GroupEvent.Inspect(() -> { // A fault in here fails the call, and not the group.
-            var _ = result.completeAsync(() -> new Inspection(timeline, raw).inside(channels,
+            var _ = result.completeAsync(() -> group.core().inspection(timeline()).inside(channels,
                     group.status().firstIndex(), engine.log().durableStateIndex(),
                     engine.log().openCount()), Runnable::run);
         }));
@@ -462,12 +342,17 @@ public final class RunningNode<R> {
 
     public CompletableFuture<Void> stop() {
         loop.stop(null);
-        return ended;
+        return ended();
+    }
+
+    /** Completes when the group has stopped. */
+    CompletableFuture<Void> ended() {
+        return parts.ended();
     }
 
     /** Completes when the group has stopped and the last call of its state machine is over. Does not stop the group. */
     CompletableFuture<Void> released() {
-        return ended.thenCompose(_ -> applyLoop.close());
+        return ended().thenCompose(_ -> applyLoop.close());
     }
 
     public Inbox inbox() {
@@ -487,11 +372,11 @@ public final class RunningNode<R> {
     }
 
     public GroupPeers peers() {
-        return peers;
+        return gate.peers();
     }
 
     public Timeline timeline() {
-        return timeline;
+        return engine.timeline();
     }
 
     public Proposals<R> proposals() {
@@ -532,6 +417,10 @@ public final class RunningNode<R> {
 
     public MembershipCalls membership() {
         return engine.membership();
+    }
+
+    public GroupRecovery recovery() {
+        return recovery;
     }
 
     public ReportedGroup reported() {

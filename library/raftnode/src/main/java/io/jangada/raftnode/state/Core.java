@@ -9,6 +9,8 @@ import io.jangada.raft.node.Node;
 import io.jangada.raft.node.NodeLimits;
 import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.node.SuspendableClock;
+import io.jangada.raftnode.trace.Inspection;
+import io.jangada.raftnode.trace.Timeline;
 import java.util.concurrent.Executor;
 
 /**
@@ -45,6 +47,11 @@ public final class Core {
 
     public long leader() {
         return raw.leader();
+    }
+
+    /** Reads the core for the console. */
+    public Inspection inspection(Timeline timeline) {
+        return new Inspection(timeline, raw);
     }
 
     /** Counts a tick that the core has slept through. Unlike {@link Node#tick}, this does not wait in a queue. */

@@ -9,10 +9,10 @@ public final class SharedLimits {
     private SharedLimits() {}
 
     public static FairScheduler scheduler(RunningNode<?> node) {
-        return node.host().scheduler;
+        return node.host().disk().scheduler();
     }
 
     public static SnapshotSlots snapshotSlots(RunningNode<?> node) {
-        return node.host().sharedSnapshots.slots();
+        return node.host().disk().snapshots().slots();
     }
 }
