@@ -6,7 +6,6 @@ import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.HostStatus;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.SessionStateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -82,7 +81,7 @@ final class Steward {
         if (owned.contains(upper.slots().from())) {
             Bytes command = Bytes.utf8("split " + upper.id() + " " + upper.slots().from());
             onLeader(shard, parent,
-                    () -> parent.node().propose(SessionStateMachine.plain(command)));
+                    () -> parent.node().propose(command));
         } else if (!owned.equals(Slots.NONE)) {
             LocalGroups.Running child = groups.run(upper, map);
             onLeader(shard, child, () -> child.node().readIndex()

@@ -14,12 +14,14 @@ import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.SessionAnswer;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.server.ReleasedGroupWriter.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -103,17 +105,16 @@ class ReleasedGroupTest {
             String[] words = lastCalls.get(i).split(" ", 2);
             long session = Long.parseLong(words[0]);
             long number = Long.parseLong(words[1]);
-            assertReturns(node,
-                    new SessionCommand.Call(session, number, number, 0, Bytes.utf8("retry")),
+            var retry = new SessionCommand.Call(session, number, number, 0, Bytes.utf8("retry"));
+            assertReturns(GroupInternals.sessions(node).propose(retry.encode(), 1),
                     String.join("", sessions.subList(0, i + 1)));
         }
-        assertReturns(node, new SessionCommand.Plain(Bytes.utf8("!")),
-                String.join("", sessions) + "!");
+        assertReturns(node.propose(Bytes.utf8("!")), String.join("", sessions) + "!");
     }
 
-    private static void assertReturns(RaftNode<SessionAnswer<String>> node, SessionCommand command,
+    private static void assertReturns(CompletableFuture<ProposalResult<SessionAnswer<String>>> call,
             String text) {
-        assertThat(node.propose(command.encode()).join()).isInstanceOfSatisfying(
+        assertThat(call.join()).isInstanceOfSatisfying(
                 ProposalResult.Applied.class,
                 applied -> assertThat(applied.result())
                         .isEqualTo(new SessionAnswer.Answered<>(text)));

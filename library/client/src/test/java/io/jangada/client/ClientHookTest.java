@@ -15,7 +15,6 @@ import io.jangada.client.service.ClientRequest;
 import io.jangada.network.HostPort;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
-import io.jangada.raftnode.SessionStateMachine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -101,7 +100,7 @@ class ClientHookTest {
     @Test
     void clientsHearOfAFailedGroupUntilItIsDestroyed() throws IOException {
         TestHosts.Group group = hosts.begin(1, 1).get(0);
-        group.node().propose(SessionStateMachine.plain(Bytes.utf8("throw"))).join();
+        group.node().propose(Bytes.utf8("throw")).join();
         hosts.get(1).host().stop(1).join();
         RawClient raw = hosts.closing(new RawClient(hosts.get(1).service().address())).greet();
         var open = new ClientMessage.Request(1, 1, 0, new Operation.Open());

@@ -123,7 +123,7 @@ public final class Session<R> {
      * completes the future.
      */
     public CompletableFuture<ProposalResult<Boolean>> close() {
-        return alive(node.propose(new SessionCommand.Close(id).encode()));
+        return alive(node.running().sessions().proposeAsItIs(new SessionCommand.Close(id)));
     }
 
     private CompletableFuture<ProposalResult<Boolean>> alive(

@@ -3,8 +3,8 @@ package io.jangada.raftnode;
 
 /**
  * The result of a {@link SessionStateMachine}. {@link Session} converts it to a
- * {@link SessionResult}. You only need it if you propose {@linkplain SessionStateMachine#plain
- * commands without a session}.
+ * {@link SessionResult}. You only need it if you {@linkplain RaftNode#propose propose}
+ * commands without a session.
  *
  * @param <R> the result of the wrapped state machine
  */

@@ -78,7 +78,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     /**
      * Returns a state machine like this one, for a group that has run without sessions. It keeps that group's commands and snapshots, and
-     * works beside members that have no sessions yet. {@linkplain #plain Plain} commands go on during the upgrade; sessions open once all
+     * works beside members that have no sessions yet. Commands outside sessions go on during the upgrade; sessions open once all
      * members know {@code version}. Keep this call for the life of the group.
      *
      * @param version the first {@linkplain RaftHostBuilder#version version} of the program that has the sessions
@@ -93,9 +93,12 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
     }
 
-    /** Encodes a command that belongs to no session. Each proposal of it is applied. */
+    /**
+     * Encodes a command that belongs to no session, for a direct call of {@link #apply}. {@link RaftNode#propose} takes such a command with or
+     * without this encoding, and each proposal of it is applied.
+     */
     public static Bytes plain(Bytes command) {
-        return new SessionCommand.Plain(command).encode();
+        return SessionSetup.MARK.concat(new SessionCommand.Plain(command).encode());
     }
 
     @Override

@@ -314,7 +314,7 @@ class EmbeddingTutorialTest {
         }
 
         ProposalResult<SessionAnswer<Integer>> plain = nodes.get(0)
-                .propose(SessionStateMachine.plain(Bytes.utf8("apples 1"))).join();
+                .propose(Bytes.utf8("apples 1")).join();
         assertThat(plain).isInstanceOfSatisfying(ProposalResult.Applied.class,
                 applied -> assertThat(applied.result())
                         .isEqualTo(new SessionAnswer.Answered<>(6)));

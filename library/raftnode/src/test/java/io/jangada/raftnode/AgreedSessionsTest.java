@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class AgreedSessionsTest {
     private static final SessionLimits MANY = SessionLimits.DEFAULT;
-    private static final Bytes PLAIN = SessionStateMachine.plain(Bytes.utf8("a"));
+    private static final Bytes A = Bytes.utf8("a");
+    /** That command in the log of a group with sessions. */
+    private static final Bytes PLAIN = new SessionCommand.Plain(A).encode();
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
@@ -62,7 +64,7 @@ class AgreedSessionsTest {
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void sessionsFromTheStartStay(boolean isOnDisk, boolean isCompacted) throws IOException {
         Program program = wrap(program(isOnDisk).withSessions(MANY)).start(1, 2, 3);
-        program.write(1, PLAIN);
+        program.write(1, A);
         program.hosts.pause();
         if (isCompacted) {
             program.takeSnapshots(1);
@@ -80,7 +82,7 @@ class AgreedSessionsTest {
     @ValueSource(booleans = {false, true})
     void emptyMemberWithoutTheSessionsStops(boolean isCompacted) throws IOException {
         Program program = program(false).withSessions(MANY).start(1, 2, 3);
-        program.write(1, PLAIN);
+        program.write(1, A);
         if (isCompacted) {
             program.takeSnapshots(1, 2, 3);
         }
@@ -106,7 +108,7 @@ class AgreedSessionsTest {
 
         assertThat(program.cluster.result(program.node(3).propose(Bytes.utf8("bare"), 2)))
                 .isInstanceOf(ProposalResult.Applied.class);
-        program.write(1, PLAIN);
+        program.write(1, A);
         program.withSessions(MANY).restart(1, 2, 3);
 
         program.assertAllHave("a", "a");
@@ -122,7 +124,7 @@ class AgreedSessionsTest {
 
         assertThatIllegalStateException().isThrownBy(() -> program.start(1))
                 .withMessageContaining("delegate every isPersistent call");
-        wrap(program.withSessions(MANY)).start(1, 2, 3).write(1, PLAIN);
+        wrap(program.withSessions(MANY)).start(1, 2, 3).write(1, A);
 
         program.assertAllHave("a");
     }
@@ -229,7 +231,7 @@ class AgreedSessionsTest {
                 new Class<?>[]{StateMachine.class}, handler);
     }
 
-    private static Program withAddedSessions(Program program) {
+    static Program withAddedSessions(Program program) {
         for (long id = 1; id <= 3; id++) {
             program.cluster.versions.put(id, 2);
         }

@@ -47,13 +47,12 @@ class ChangedProgramTest {
         Program program = new Program(isOnDisk).withSessions(SessionLimits.DEFAULT.withCountMax(2))
                 .start(1, 2, 3);
         List<Long> sessions = Stream
-                .generate(() -> program.write(1, new SessionCommand.Open(1).encode()).index())
+                .generate(() -> program.write(1, new SessionCommand.Open(1)).index())
                 .limit(3).toList();
         try (LogLines log = new LogLines()) {
             for (int i = 0; i < 3; i++) {
                 program.write(1,
-                        new SessionCommand.Call(sessions.get(i), 1, 1, 1, Bytes.utf8("call " + i))
-                                .encode());
+                        new SessionCommand.Call(sessions.get(i), 1, 1, 1, Bytes.utf8("call " + i)));
             }
             program.assertAllHave("call 1", "call 2");
             assertThat(log.beginningWith("calls of an earlier release have expired")).hasSize(3);
@@ -70,10 +69,10 @@ class ChangedProgramTest {
     void othersRepairAMemberThatHasReplayedWithTheWrongLimits() throws IOException {
         Program program = new Program(false).withSessions(SessionLimits.DEFAULT).start(1, 2)
                 .withSessions(ONE).start(3);
-        long session = program.write(1, new SessionCommand.Open(1).encode()).index();
-        program.write(1, new SessionCommand.Open(1).encode());
+        long session = program.write(1, new SessionCommand.Open(1)).index();
+        program.write(1, new SessionCommand.Open(1));
         try (LogLines log = new LogLines()) {
-            program.write(1, new SessionCommand.Call(session, 1, 1, 1, Bytes.utf8("a")).encode());
+            program.write(1, new SessionCommand.Call(session, 1, 1, 1, Bytes.utf8("a")));
             program.hosts.pause();
             assertThat(log.beginningWith("calls of an earlier release have expired")).hasSize(1);
         }

@@ -64,7 +64,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     CompletableFuture<ProposalResult<SessionAnswer<Integer>>> propose(String line) {
-        return leader().node().propose(SessionStateMachine.plain(Bytes.utf8(line)));
+        return leader().node().propose(Bytes.utf8(line));
     }
 
     /** Returns a member that is cut off, and needs the leader's save for {@code line}. */

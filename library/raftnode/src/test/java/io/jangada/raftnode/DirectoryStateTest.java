@@ -73,15 +73,15 @@ class DirectoryStateTest {
         try (var group = new DirectoryGroup(home, 3, FileDisk::new)) {
             Peer leader = group.leader();
             var opened = (SessionOpening.Opened<Integer>) group.result(Session.open(leader.node()));
-            Bytes call = new SessionCommand.Call(opened.session().id(), 1, 1, 0, Bytes.utf8("a"))
-                    .encode();
-            group.result(leader.node().propose(call));
+            var call = new SessionCommand.Call(opened.session().id(), 1, 1, 0, Bytes.utf8("a"));
+            group.result(leader.node().running().sessions().proposeAsItIs(call));
             Peer lagging = group.leaveBehind("b");
             group.write("c");
             group.assertAllHave("a", "b", "c");
             lagging.restart();
 
-            var again = (ProposalResult.Applied<?>) group.result(lagging.node().propose(call));
+            var again = (ProposalResult.Applied<?>) group
+                    .result(lagging.node().running().sessions().proposeAsItIs(call));
 
             assertThat(again.result()).isEqualTo(new SessionAnswer.Answered<>(1));
             group.assertAllHave("a", "b", "c");

@@ -50,8 +50,8 @@ final class DiskGroup {
         leader = peers.stream().filter(Peer::leads).findFirst().orElseThrow();
         lagging = peers.get((int) leader.id % peers.size());
         session = ((SessionOpening.Opened<Integer>) result(Session.open(leader.node()))).session();
-        result(leader.node()
-                .propose(new SessionCommand.Call(session.id(), 1, 1, 0, Bytes.utf8("a")).encode()));
+        result(leader.node().running().sessions()
+                .proposeAsItIs(new SessionCommand.Call(session.id(), 1, 1, 0, Bytes.utf8("a"))));
         await(() -> lagging.journal.lines.size() == 1);
         result(lagging.node().takeSnapshot());
         hub.isolate(lagging.id);
@@ -62,9 +62,9 @@ final class DiskGroup {
 
     /** Proposes the session's second call, as a client does that has not seen its result. */
     SessionAnswer<Integer> callB(Peer through) {
-        Bytes call = new SessionCommand.Call(session.id(), 2, 2, 0, Bytes.utf8("b")).encode();
+        var call = new SessionCommand.Call(session.id(), 2, 2, 0, Bytes.utf8("b"));
         return ((ProposalResult.Applied<SessionAnswer<Integer>>) result(
-                through.node().propose(call))).result();
+                through.node().running().sessions().proposeAsItIs(call))).result();
     }
 
     /** Lets the lagging member catch up, and checks that it has the lines and the sessions. */

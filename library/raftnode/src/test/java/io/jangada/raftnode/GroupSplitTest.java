@@ -127,7 +127,7 @@ class GroupSplitTest {
         var child = hosts.host(1).start(alone,
                 SessionStateMachineTest.machine(journal, SessionLimits.DEFAULT));
         hosts.pause();
-        hosts.cluster.succeed(child.propose(SessionStateMachine.plain(Journal.line("own"))));
+        hosts.cluster.succeed(child.propose(Journal.line("own")));
 
         assertThat(journal.lines()).containsExactly("half", "own");
     }

@@ -81,7 +81,7 @@ class LongSaveTest {
             leader.state.afterSave = _ -> {
                 group.pass(60);
                 var proposal = group.peers.get((int) leader.id % 3).node()
-                        .propose(SessionStateMachine.plain(Bytes.utf8("b")));
+                        .propose(Bytes.utf8("b"));
                 assertThat(group.result(proposal)).isInstanceOf(ProposalResult.Applied.class);
             };
             group.add(GroupStart.JOIN).open().start();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.Message;
+import io.jangada.raftnode.sessions.SessionCommand;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,6 +89,12 @@ final class Program {
 
     EntryId write(long id, Bytes command) {
         return ((ProposalResult.Applied<?>) cluster.result(node(id).propose(command))).id();
+    }
+
+    /** Logs {@code command} without the limits of sessions, as release 0.3.0 does. */
+    EntryId write(long id, SessionCommand command) {
+        return ((ProposalResult.Applied<?>) cluster
+                .result(node(id).running().sessions().proposeAsItIs(command))).id();
     }
 
     /** Logs {@code command} as a member of release 0.4.0 would propose it, and returns its index. */

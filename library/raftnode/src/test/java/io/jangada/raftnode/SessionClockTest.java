@@ -88,7 +88,7 @@ class SessionClockTest {
             assertThat(log.beginningWith("this member's clock is ahead")).singleElement()
                     .asString().endsWith("group=1 member=1");
         }
-        assertThat(result(nodes.get(0).propose(SessionStateMachine.plain(Bytes.utf8("a")))))
+        assertThat(result(nodes.get(0).propose(Bytes.utf8("a"))))
                 .isInstanceOf(ProposalResult.Applied.class);
 
         wrong.ahead = Duration.ZERO;

@@ -74,7 +74,7 @@ class SessionTest {
         assertThat(first.join()).isInstanceOf(SessionResult.Unknown.class);
         cluster.hub.heal();
         cluster.await(() -> leader() != 0, "a leader");
-        cluster.succeed(node(third).propose(SessionStateMachine.plain(Bytes.utf8("another"))));
+        cluster.succeed(node(third).propose(Bytes.utf8("another")));
 
         assertThat(cluster.result(call.propose(node(third))))
                 .isEqualTo(new SessionResult.Applied<>(1));

@@ -20,6 +20,7 @@ import io.jangada.raftnode.protocol.internal.ConfChangeEntries;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.protocol.internal.HistoryId;
 import io.jangada.raftnode.sessions.SessionCommand;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Core;
@@ -113,18 +114,28 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
      * @throws IllegalArgumentException if the command is too large
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version, long term) {
-        Bytes logged = requireNonNull(command, "command");
-        int needed = version;
-        if (sessions != null && sessions.isAdded()) {
-            logged = sessions.toLog(command);
-            // After the first session, a member that is down must not hold up the others.
-            needed = SessionSetup.isMarked(logged) && !sessions.isUsed()
-                    ? Math.max(version, sessions.addedVersion())
-                    : version;
-        } else if (SessionSetup.isMarked(command)) {
-            throw new IllegalArgumentException("a command must not start with the bytes "
-                    + Long.toHexString(SessionCommand.MAGIC) + ", which are reserved for sessions");
+        requireNonNull(command, "command");
+        if (sessions != null) {
+            return proposeToSessions(SessionSetup.plain(command).encode(), version, term);
         }
+        SessionSetup.requireUnmarked(command);
+        return proposeLogged(command, version, term);
+    }
+
+    /** Like {@link #propose(Bytes, int, long)}, for an encoded {@link SessionCommand}. */
+    CompletableFuture<ProposalResult<R>> proposeToSessions(Bytes command, int version, long term) {
+        if (sessions == null) {
+            return CompletableFuture.failedFuture(SessionSearch.hidden());
+        }
+        Bytes logged = sessions.toLog(command);
+        // After the first session, a member that is down must not hold up the others.
+        boolean beginsSessions = SessionSetup.isMarked(logged) && !sessions.isUsed();
+        return proposeLogged(logged,
+                beginsSessions ? Math.max(version, sessions.addedVersion()) : version, term);
+    }
+
+    private CompletableFuture<ProposalResult<R>> proposeLogged(Bytes logged, int needed,
+            long term) {
         long proposer = agreement.proposer(group.memberId(), needed, SessionSetup.isMarked(logged));
         Optional<DropReason> refusal = refusal(needed, term);
         if (refusal.isPresent()) {

@@ -75,14 +75,19 @@ public final class SessionProposals<R> implements GroupPart {
         });
     }
 
+    /** Proposes an entry that needs neither the limits nor this member's clock. */
+    public CompletableFuture<ProposalResult<R>> proposeAsItIs(SessionCommand command) {
+        return proposals.proposeToSessions(command.encode(), 1, 0);
+    }
+
     private CompletableFuture<ProposalResult<R>> unlessAhead(Bytes command, int version) {
         return clock.isFarAhead()
                 ? proposals.refuse(command, DropReason.CLOCK_AHEAD)
-                : proposals.propose(command, version, 0);
+                : proposals.proposeToSessions(command, version, 0);
     }
 
     private CompletableFuture<ProposalResult<R>> proposeLimits() {
-        return proposals.propose(withLimits(NO_EFFECT), 1, 0);
+        return proposals.proposeToSessions(withLimits(NO_EFFECT), 1, 0);
     }
 
     private Bytes withLimits(SessionCommand command) {

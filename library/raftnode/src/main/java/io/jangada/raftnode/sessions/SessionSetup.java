@@ -106,6 +106,28 @@ public final class SessionSetup {
         return logged.size() >= Long.BYTES && logged.longAt(0) == SessionCommand.MAGIC;
     }
 
+    /** Throws if an application's {@code command} begins with {@link #MARK}. */
+    public static void requireUnmarked(Bytes command) {
+        if (isMarked(command)) {
+            throw new IllegalArgumentException("a command must not start with the bytes "
+                    + Long.toHexString(SessionCommand.MAGIC) + ", which are reserved for sessions");
+        }
+    }
+
+    /** The entry for a command that an application proposes outside a session, with or without {@code SessionStateMachine.plain}. */
+    public static SessionCommand.Plain plain(Bytes command) {
+        if (isMarked(command)
+                && afterMark(command).orElse(null) instanceof SessionCommand.Plain wrapped) {
+            return wrapped;
+        }
+        requireUnmarked(command);
+        return new SessionCommand.Plain(command);
+    }
+
+    private static Optional<SessionCommand> afterMark(Bytes marked) {
+        return SessionCommand.decode(marked.slice(MARK.size(), marked.size()));
+    }
+
     /** The whole of {@code snapshot}; empty if it begins with {@link #MARK}, which is then read. */
     public static Optional<InputStream> unlessMarked(InputStream snapshot) throws IOException {
         byte[] first = snapshot.readNBytes(MARK.size());
@@ -127,12 +149,12 @@ public final class SessionSetup {
 
     /** The inverse of {@link #toLog}; empty for a malformed command. */
     public Optional<SessionCommand> fromLog(Bytes logged) {
-        if (!isAdded()) {
-            return SessionCommand.decode(logged);
+        if (isMarked(logged)) {
+            return afterMark(logged);
         }
-        return isMarked(logged)
-                ? SessionCommand.decode(logged.slice(Long.BYTES, logged.size()))
-                : Optional.of(new SessionCommand.Plain(logged));
+        return isAdded()
+                ? Optional.of(new SessionCommand.Plain(logged))
+                : SessionCommand.decode(logged);
     }
 
     /** The entry that takes the place of one that the operator skips. It is empty, unless that one is the call of a session. */

@@ -9,7 +9,6 @@ import io.jangada.raftnode.SessionAnswer;
 import io.jangada.raftnode.SessionCall;
 import io.jangada.raftnode.SessionOpening;
 import io.jangada.raftnode.SessionResult;
-import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,9 +52,7 @@ final class ProgramCalls {
     }
 
     private void propose(ProgramHost host, String command, int version) {
-        Bytes bytes = host.sessions().isPresent()
-                ? SessionStateMachine.plain(Bytes.utf8(command))
-                : Bytes.utf8(command);
+        Bytes bytes = Bytes.utf8(command);
         long term = run.chance.once(3) ? host.node().status().term() : 0;
         run.bed.check(term == 0
                 ? host.node().propose(bytes, version)
