@@ -183,8 +183,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Stores a new group that begins with {@code state}; {@link #start} then restores that state. Each member either makes this call with
-     * the same members, generation and state, or only starts the group with {@link GroupStart#JOIN} and gets the state from the leader.
+     * Stores a new group that begins with {@code state}; {@link #start} then restores that state, if the state machine has no data. Each
+     * member either makes this call with the same members, generation and state, or only starts the group with {@link GroupStart#JOIN} and
+     * gets the state from the leader.
      *
      * <p>Blocks until the group is durable. You can repeat the call after a crash or a failure; the host moves the files of the first
      * attempt to {@code snap/set-aside}. To split a shard, call it while the

@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -13,10 +14,12 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of {@link StateMachine} are enough: a machine that keeps only those loses nothing in a crash, and applies no call twice. */
 class CrashContractTest {
+    private static final Path MARKS = Path.of("/member/snap/0000000000000001.saves");
 
     @Test
     void initializeApplyAndApplyConfChangeNeedNotBeDurable() throws IOException {
@@ -63,6 +66,31 @@ class CrashContractTest {
         group.await(() -> group.lagging.journal.lines.equals(List.of("a", "b")));
     }
 
+    /** Release 0.7.0 leaves no mark of such a restore. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void anInterruptedRestoreIsRepeatedOrRepaired(boolean hasFiles, boolean hasMark)
+            throws IOException {
+        DiskGroup group = group(hasFiles);
+        DiskGroup.Peer receiver = group.lagging;
+        receiver.journal.beforeRestore = receiver.disk::crash;
+        group.hub.heal();
+        group.await(receiver.disk::isCrashed);
+        receiver.kill();
+        receiver.disk.restart(Tear.LOSE_ALL);
+        assertThat(receiver.disk.list(MARKS)).hasSize(1);
+        if (!hasMark) {
+            receiver.disk.vanish(MARKS.resolve(receiver.disk.list(MARKS).getFirst()));
+        }
+
+        assertThat(startReportsALoss(receiver, Tear.LOSE_ALL)).isNotEqualTo(hasMark);
+
+        group.catchUp();
+        assertThat(receiver.disk.afterCrash().list(MARKS)).isEmpty();
+        assertThat(SetAside.in(receiver.disk, Path.of("/member/snap")).list())
+                .hasSize(hasMark ? 0 : 1);
+    }
+
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -82,10 +110,11 @@ class CrashContractTest {
     }
 
     @Tag("thorough")
-    @Test
-    void thePowerMayFailAfterTheReceiverWasKilledAtEachStep() throws IOException {
-        for (long step = stepCount(true, group -> group.lagging); step > 0; step--) {
-            DiskGroup group = group(true);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void thePowerMayFailAfterTheReceiverWasKilledAtEachStep(boolean hasFiles) throws IOException {
+        for (long step = stepCount(hasFiles, group -> group.lagging); step > 0; step--) {
+            DiskGroup group = group(hasFiles);
             crashAt(step, group, group.lagging);
             group.lagging.kill();
             group.lagging.disk.restartProcess();

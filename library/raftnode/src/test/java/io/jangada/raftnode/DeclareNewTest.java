@@ -83,6 +83,13 @@ class DeclareNewTest {
     }
 
     @Test
+    void groupWithAnInitialStateHasNotRunBeforeItsStart() throws IOException {
+        hosts.host(1).create(ALL, 0, out -> out.write(new byte[Integer.BYTES]));
+
+        assertThat(hosts.host(1).declareNew(1)).isTrue();
+    }
+
+    @Test
     void onlyFounderVotes() throws IOException {
         replaceDisks();
         start(config(1, NEW, 2), 2);

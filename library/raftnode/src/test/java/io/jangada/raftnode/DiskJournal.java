@@ -42,6 +42,7 @@ class DiskJournal implements StagedStateMachine<Integer> {
     /** The calls of restore and restoreFiles. */
     final List<String> restores = new ArrayList<>();
     boolean takesFiles = true;
+    Runnable beforeRestore = () -> {};
     AppliedState at = AppliedState.NONE;
     private final List<String> staged = new ArrayList<>();
     private final Disk disk;
@@ -145,6 +146,7 @@ class DiskJournal implements StagedStateMachine<Integer> {
 
     @Override
     public void restore(AppliedState restored, InputStream in) throws IOException {
+        beforeRestore.run();
         restores.add("stream");
         load(Bytes.wrap(in.readAllBytes()));
         at = restored;
@@ -154,6 +156,7 @@ class DiskJournal implements StagedStateMachine<Integer> {
     /** Has no state for a while, and takes the files away from the host one by one. */
     @Override
     public void restoreFiles(AppliedState restored, Path directory) throws IOException {
+        beforeRestore.run();
         restores.add("files");
         disk.delete(STATE_FILE);
         disk.delete(BULK_FILE);

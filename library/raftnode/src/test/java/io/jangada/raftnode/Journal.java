@@ -19,6 +19,7 @@ final class Journal implements StateMachine<Integer> {
     private final List<String> lines = new ArrayList<>();
     private AppliedState at = AppliedState.NONE;
     private int batches;
+    private int restoreCount;
     private int commandsMax = Integer.MAX_VALUE;
     private boolean keepsState;
     private int paddingBytes;
@@ -38,6 +39,10 @@ final class Journal implements StateMachine<Integer> {
 
     synchronized int batches() {
         return batches;
+    }
+
+    synchronized int restoreCount() {
+        return restoreCount;
     }
 
     synchronized AppliedState at() {
@@ -153,6 +158,7 @@ final class Journal implements StateMachine<Integer> {
     @Override
     public synchronized void restore(AppliedState state, InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
+        restoreCount++;
         lines.clear();
         int count = data.readInt();
         for (int i = 0; i < count; i++) {

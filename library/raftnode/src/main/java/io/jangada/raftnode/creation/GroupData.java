@@ -13,6 +13,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateWriter;
 import io.jangada.raftnode.gossip.ValidGenerations;
 import io.jangada.raftnode.peers.StoredMembers;
+import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.PromiseLedger;
@@ -90,7 +91,10 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
             writeSnapshot(group, mark, state);
         }
         // A reset reserves room, so that the mark and the hard state share a batch.
-        writeNow(group, true, mark, new HardState(first.term(), 0, mark.index()));
+        writeNow(group, true, mark,
+                state == null
+                        ? new HardState(first.term(), 0, mark.index())
+                        : FirstTerm.created(first));
     }
 
     /** The start of a log with this member as the only voter. */

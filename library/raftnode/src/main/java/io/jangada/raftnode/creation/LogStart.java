@@ -6,6 +6,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.loops.LogBursts;
+import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
 import io.jangada.raftnode.repair.FounderCheck.Choice;

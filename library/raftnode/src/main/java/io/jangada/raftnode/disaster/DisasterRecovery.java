@@ -95,6 +95,7 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
                         .isEmpty()) {
             writeState(config, machine, first);
         }
+        data.snapshots().restoreMarks(group).setFirst(); // The state machine still has its position in the old generation.
         data.members().destroyed(group);
         data.ledger().forget(group);
         data.writeNow(group, true, first, new HardState(term, 0, first.index()));

@@ -15,11 +15,11 @@ import io.jangada.raftnode.loops.LogBursts;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.sessions.GuardedMachine;
 import io.jangada.raftnode.sessions.SessionSearch;
+import io.jangada.raftnode.snapshots.RestoreMarks;
 import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
-import io.jangada.wal.internal.SmallFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,16 +91,15 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         // A state machine may rely on these two calls coming first.
         boolean isPersistent = machine.isPersistent();
         AppliedState held = machine.recover();
-        SmallFile attempt = data.snapshots().restoreMark(config.group());
-        if (working != null && !attempt.exists()) {
+        RestoreMarks marks = data.snapshots().restoreMarks(config.group());
+        if (working != null && !marks.hasFirst()) {
             refuseOwnData(config.group(), working.obstacleToFirstLoad(isDeclaredNew));
-        } else if (isPersistent && !isReplaceable(held.last(), tail, attempt)) {
+        } else if (isPersistent && !isReplaceable(held.last(), tail, marks)) {
             refuseOwnData(config.group(), Optional.of("The state machine has applied entry "
                     + held.last()
                     + ". Restore onto empty storage, or move the state machine's files away"));
         }
-        attempt.disk().createDirectories(attempt.directory());
-        attempt.mark();
+        marks.setFirst();
         setSnapshotsAside(config.group());
         if (working != null) {
             working.saves().openWithoutLast();
@@ -129,9 +128,9 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
     }
 
     /* An interrupted attempt leaves a state that the export has too. An empty state has no commands. */
-    private static boolean isReplaceable(EntryId held, LogTail tail, SmallFile attempt)
+    private static boolean isReplaceable(EntryId held, LogTail tail, RestoreMarks marks)
             throws IOException {
-        return held.index() == 0 || Generations.isEmptyStart(held) || (attempt.exists()
+        return held.index() == 0 || Generations.isEmptyStart(held) || (marks.hasFirst()
                 && (held.equals(tail.base().last())
                         || tail.entries().stream().anyMatch(entry -> entry.id().equals(held))));
     }
@@ -164,7 +163,7 @@ public record ExportRestore(GroupData data, long clusterId, RandomGenerator rand
         List<EntryId> snapshots = data.remains().snapshotIds(group);
         Optional<EntryId> save = data.snapshots().lastSave(data.stored(group))
                 .filter(id -> !Generations.isEmptyStart(id));
-        if (!data.snapshots().restoreMark(group).exists()) {
+        if (!data.snapshots().restoreMarks(group).hasFirst()) {
             return snapshots.isEmpty() && save.isEmpty();
         }
         return snapshots.stream().allMatch(id -> id.term() == term && id.index() >= GAP_MIN)

@@ -84,11 +84,8 @@ public enum HostFile {
     /** The checksum of the state that the application has given this founder. */
     FIRST_STATE("snap/*.saves/first-state", Framing.CHECKSUM_LAST,
             ignore("this member cannot compare its initial state with those of its peers")),
-    /**
-     * Empty. It exists from before the first file of a restore from an export until the group's first start. Without it, the group's
-     * snapshots are not leftovers of a restore. The log cannot show that, because it may be lost or outdated.
-     */
-    RESTORE_MARK("snap/*.saves/restoring"),
+    /** Empty. One of the {@code RestoreMarks}: a restore is unfinished. */
+    RESTORE_MARK("snap/*.saves/*restoring"),
     /** The folders of {@code SetAside}, which only an operator reads or deletes. */
     SET_ASIDE("snap/set-aside"),
 

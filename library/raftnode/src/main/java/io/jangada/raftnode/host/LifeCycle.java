@@ -284,7 +284,7 @@ public final class LifeCycle {
                     bursts);
         }
         RunningNode<R> node = assembly.of(config, machine, agreement, choice);
-        data.snapshots().endRestore(group); // Only now: after a refused start, the restore may be repeated.
+        data.snapshots().restoreMarks(group).clear(); // Only now: after a refused start, the restore may be repeated.
         declaredNew.remove(group);
         groups.add(node);
         node.start();

@@ -168,6 +168,7 @@ public final class RunningNode<R> {
                 settings.random().nextLong(), repair.votingRight()::hasLoss);
         var log = new GroupLog(group, loop, storage, disk.writer(), applier, timeline);
         var snapshots = new Snapshots(group, loop, disk.snapshots(), loaded.sets(), working,
+                loaded.check().restoreMarks(),
                 guarded.isPersistent(), applier, log.retention(), peers, agreement,
                 loaded.bindings(), repair);
         comparisons = new Comparisons(group, loop, others.questions(),

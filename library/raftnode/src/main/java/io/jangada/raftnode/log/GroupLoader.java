@@ -14,6 +14,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.Envelope;
+import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
@@ -194,6 +195,10 @@ public final class GroupLoader {
     }
 
     private AppliedState resume(StartPlan plan) throws IOException {
+        if (host != null && FirstTerm.isCreated(hardState)) { // Before the loading, or a crash would make its result look foreign.
+            hardState = new HardState(hardState.term(), 0, hardState.commit());
+            rewrite(false, mark);
+        }
         plan.loading().run();
         if (host != null && hardState.isEmpty()) {
             recordJoin();

@@ -4,6 +4,7 @@ package io.jangada.raftnode.repair;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.wal.StoredGroup;
@@ -188,7 +189,7 @@ public final class LossScope {
     /** Whether the disk shows that the group of {@code log} has run: by an entry, a vote, or a leader that has begun the repair. */
     public boolean hasRun(StoredGroup log) {
         HardState promised = log.hardState();
-        return hasEntries(log) || promised.vote() != 0
+        return hasEntries(log) || (promised.vote() != 0 && !FirstTerm.isCreated(promised))
                 || (log.lastIndex() == 0 && Generations.hasCampaigned(promised.term()))
                 || file.saved().losses.getOrDefault(log.group(), false);
     }

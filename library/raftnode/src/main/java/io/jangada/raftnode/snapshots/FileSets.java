@@ -2,9 +2,6 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.files.HostFile;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
@@ -166,17 +163,6 @@ public final class FileSets {
             }
         }
         disk.delete(directory);
-    }
-
-    /** Deletes all sets, once {@code machine} has started with the state {@code held}. */
-    void deleteAfterStart(StateMachine<?> machine, AppliedState held) throws IOException {
-        if (saves == null && held.index() > 0 && !disk.list(root).isEmpty()) {
-            // The process may have ended in a restore, with a new state that is not durable yet.
-            try (StateSnapshot state = machine.snapshot()) {
-                state.persist();
-            }
-        }
-        deleteAll();
     }
 
     /** The intact set that was received for {@code id}. */

@@ -41,6 +41,8 @@ final class IncomingSnapshots {
     private final SnapshotStore store;
     /** Null if the state machine takes only streams. */
     private final @Nullable FileSets sets;
+    /** Null if a start needs no proof of an unfinished restore. */
+    private final @Nullable RestoreMarks restoreMarks;
     private final Meters meters;
     private final SnapshotRoom room;
     private final PartialSnapshot partial;
@@ -49,7 +51,9 @@ final class IncomingSnapshots {
     private final Set<EntryId> accepted = ConcurrentHashMap.newKeySet();
 
     IncomingSnapshots(Group group, Inbox inbox, AppliedIndex applied, SnapshotStore store,
-            @Nullable FileSets sets, PartialSnapshot partial, Meters meters, SnapshotRoom room) {
+            @Nullable FileSets sets, @Nullable RestoreMarks restoreMarks, PartialSnapshot partial,
+            Meters meters, SnapshotRoom room) {
+        this.restoreMarks = restoreMarks;
         this.room = room;
         this.group = group;
         this.applied = applied;
@@ -90,11 +94,11 @@ final class IncomingSnapshots {
     }
 
     void received(ReceivedSnapshot snapshot) {
-        releaseRefused();
         ReceivedSnapshot same = received.put(snapshot.at().last(), snapshot);
         if (same != null) {
             same.release();
         }
+        releaseRefused();
         if (received.size() - accepted.size() > RECEIVED_MAX) {
             received.keySet().stream().filter(id -> !accepted.contains(id)).findFirst()
                     .map(received::remove).ifPresent(ReceivedSnapshot::release);
@@ -110,6 +114,14 @@ final class IncomingSnapshots {
     void releaseRefused() {
         while (!received.isEmpty() && received.firstKey().index() <= applied.index()) {
             received.pollFirstEntry().getValue().release();
+            restored(applied.index());
+        }
+    }
+
+    /** Records that no snapshot up to {@code index} needs a restore any more. */
+    void restored(long index) {
+        if (restoreMarks != null) {
+            restoreMarks.clearLater(index);
         }
     }
 
@@ -170,8 +182,11 @@ final class IncomingSnapshots {
         public boolean complete() throws IOException {
             checkRunning();
             committing = true;
-            ReceivedSnapshot snapshot = receiver.commit();
             Message.InstallSnapshot header = offer.header();
+            if (restoreMarks != null) {
+                restoreMarks.set(header.snapshot().index());
+            }
+            ReceivedSnapshot snapshot = receiver.commit();
             if (!snapshot.at().confState().equals(header.snapshot().confState())) {
                 snapshot.release();
                 throw new IOException(

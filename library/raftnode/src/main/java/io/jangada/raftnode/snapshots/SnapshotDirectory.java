@@ -10,7 +10,6 @@ import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.StoredGroup;
 import io.jangada.wal.disk.Disk;
-import io.jangada.wal.internal.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -52,16 +51,9 @@ public record SnapshotDirectory(SnapshotStore store, Disk disk, long clusterId, 
                 GenerationFile.firstState(disk, root(group, HostFile.SAVES), group));
     }
 
-    /** The mark of an unfinished restore. Like the {@link #firstState}, it lies among the saves. */
-    public SmallFile restoreMark(long group) {
-        return HostFile.RESTORE_MARK.file(disk, root(group, HostFile.SAVES));
-    }
-
-    /** Deletes the {@link #restoreMark}, durably. Call this before the group runs. Blocks. */
-    public void endRestore(long group) throws IOException {
-        if (restoreMark(group).exists()) {
-            restoreMark(group).delete();
-        }
+    /** The marks of unfinished restores. Like the {@link #firstState}, they lie among the saves. */
+    public RestoreMarks restoreMarks(long group) {
+        return new RestoreMarks(disk, root(group, HostFile.SAVES), fileWork);
     }
 
     /** The position of the last save of a group that does not run. Blocks. */

@@ -94,7 +94,8 @@ public final class Snapshots implements GroupPart {
     private @Nullable Restore restore;
 
     public Snapshots(Group group, Inbox inbox, Shared host, @Nullable FileSets sets,
-            @Nullable WorkingState<?> working, boolean isPersistent, EntryApplier<?> applier,
+            @Nullable WorkingState<?> working, @Nullable RestoreMarks restoreMarks,
+            boolean isPersistent, EntryApplier<?> applier,
             Retention retention, GroupPeers peers, Agreement agreement, Bindings bindings,
             Repair repair) {
         this.group = group;
@@ -115,7 +116,7 @@ public final class Snapshots implements GroupPart {
         fileWork = host.directory().fileWork();
         startIndex = applier.index();
         room = new SnapshotRoom(store, applier, isPersistent, health);
-        incoming = new IncomingSnapshots(group, inbox, applier, store, sets,
+        incoming = new IncomingSnapshots(group, inbox, applier, store, sets, restoreMarks,
                 new PartialSnapshot(host.nodeLoop(), fileWork), meters, room);
         outgoing = new OutgoingSnapshots(group, inbox, host.network(), host.background(), meters);
     }
@@ -352,6 +353,7 @@ public final class Snapshots implements GroupPart {
         restore = null;
         done.meter().close();
         done.snapshot().release();
+        incoming.restored(done.snapshot().at().index());
         if (saves != null) {
             deleteBefore(done.snapshot().at().index() + 1);
         }

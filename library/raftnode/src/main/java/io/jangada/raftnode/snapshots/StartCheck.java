@@ -8,6 +8,7 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.protocol.internal.OnlyVoter;
@@ -32,10 +33,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * the disk shows                                                  the member
+ * an initial state, beside a log that has not restored its own    waits: that state is from another creation
  * a state or a save, whose last entry the log has                 resumes with it
  * a state or a save that contradicts the log                      refuses to start, or waits if it has a loss
  * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
- * its own snapshot, later entries, and older data in own storage  waits: that storage belongs to another log
+ * data before the log's start, and no unfinished restore          waits: that storage is outdated or foreign
  * a snapshot whose last entry the log has                         restores it
  * a log that begins after a state that is missing                 waits
  * a log that begins empty                                         replays it
@@ -43,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A member that does not wait sets all other snapshots aside. A member that waits leaves them all.
+ *
+ * <p>The two rows about a creation and a restore apply to {@linkplain #hasUnmarkedState unmarked storage}. They rely on stored facts:
+ * {@link FirstTerm#created} and the {@link RestoreMarks}. Release 0.7.0 marks only the restore of an export. If it has left another restore
+ * unfinished, the member waits too, and a leader repairs it.
  *
  * <p>The files of a {@code DirectoryState} have no position. So only a save or a log entry shows that they are this log's working copy.
  * Without either, they may be the last copy of a group whose log is lost, or a database that never belonged to a group. The member then
@@ -58,6 +64,7 @@ public final class StartCheck {
     private final @Nullable WorkingState<?> working;
     private final @Nullable FileSets transfers;
     private final @Nullable Host host;
+    private final RestoreMarks restoreMarks;
     private final EntryId mark;
     private final long lastIndex;
     /** The intact streams from the log's mark on, and the older ones of a later term, if the log lacks their last entries. */
@@ -92,6 +99,7 @@ public final class StartCheck {
         this.transfers = transfers;
         this.host = host;
         store = directory.store();
+        restoreMarks = directory.restoreMarks(config.group());
         mark = log.mark().id();
         lastIndex = LogMatching.lastIndex(log);
         for (Listed file : store.list(config.group())) {
@@ -111,10 +119,7 @@ public final class StartCheck {
     public StartPlan plan() throws IOException {
         AppliedState held = working == null ? machine.recover() : working.saves().position();
         if (held.index() >= Math.max(mark.index(), 1)) {
-            // The initial states of two creations have the same position.
-            Optional<ReceivedSnapshot> initial = hasUnmarkedState() && isJustCreated()
-                    && held.last().equals(mark) ? findSnapshot() : Optional.empty();
-            return initial.isPresent() ? fromSnapshot(initial.get(), held) : fromState(held);
+            return fromState(held);
         }
         Optional<StartPlan> outdated = maybeWaitForLog(held);
         if (outdated.isPresent()) {
@@ -127,6 +132,11 @@ public final class StartCheck {
     /** Whether the state machine has its own storage, and only the position in that storage ties it to the log. */
     public boolean hasUnmarkedState() {
         return host != null && !host.marksState() && working == null && machine.isPersistent();
+    }
+
+    /** Where the running group must record its restores for the next check; null if that check needs no record. */
+    public @Nullable RestoreMarks restoreMarks() {
+        return hasUnmarkedState() ? restoreMarks : null;
     }
 
     /** Instead of a {@link #plan}, if the log may belong to another volume than the state: prepares the state machine for a leader's snapshot. */
@@ -151,7 +161,9 @@ public final class StartCheck {
         }
         checkGeneration(held);
         if (held.index() <= lastIndex && !isReplaced) {
-            return StartPlan.resume(held, () -> loader.keep(held));
+            return hasUnmarkedState() && FirstTerm.isCreated(log.hardState())
+                    ? besideOtherStorage(held, "already has the initial state of another creation")
+                    : StartPlan.resume(held, () -> loader.keep(held));
         }
         if (hasLostQueuedMark(held)) {
             return unlessDataIsAtRisk(StartPlan.found(held, () -> loader.keep(held)));
@@ -233,21 +245,15 @@ public final class StartCheck {
     private StartPlan fromSnapshot(ReceivedSnapshot snapshot, AppliedState held)
             throws IOException {
         checkGeneration(snapshot.at());
+        boolean hasData = held.index() > 0 && !Generations.isEmptyStart(held.last());
+        if (hasData && hasUnmarkedState() && !restoreMarks.cover(mark.index())) {
+            checkGeneration(held);
+            return besideOtherStorage(held, "has only applied entries up to " + held.last()
+                    + ". Its storage is an older copy, or belongs to another history");
+        }
         StartPlan plan = StartPlan.resume(snapshot.at(), () -> loader.restore(snapshot));
         boolean isFromLeader = !(snapshot instanceof StreamSnapshot stream
                 && store.isOwn(stream.file()));
-        if (!isFromLeader && hasUnmarkedState() && held.index() > 0
-                && !Generations.isEmptyStart(held.last())) {
-            if (isJustCreated()) {
-                checkGeneration(held);
-            } else if (lastIndex > mark.index()) { // This log's storage has had the snapshot's state.
-                return waiting(held, held, "the log starts after entry " + mark
-                        + ", but the state machine has only applied entries up to " + held.last()
-                        + ". Its storage is an older copy, or belongs to another history. To restore the log's snapshot instead, move that storage away",
-                        "",
-                        loader::leave);
-            }
-        }
         return isFromLeader || hasUsedState() ? plan : unlessDataIsAtRisk(plan);
     }
 
@@ -273,11 +279,6 @@ public final class StartCheck {
         return config.start() == GroupStart.NEW && config.members().size() > 1
                 ? unlessDataIsAtRisk(join)
                 : join;
-    }
-
-    /** Whether the log has only the initial state that the application has given it. */
-    private boolean isJustCreated() {
-        return lastIndex == mark.index() && Generations.isStateStart(mark);
     }
 
     private boolean hasLoss() {
@@ -314,6 +315,14 @@ public final class StartCheck {
             state.hold(new WorkingState.Hold(flaw + ". " + advice.get(), yieldsToLeader));
             loader.leave();
         });
+    }
+
+    private StartPlan besideOtherStorage(AppliedState held, String flaw) {
+        return waiting(held, held,
+                "the log starts after entry " + mark + ", but the state machine " + flaw,
+                "Put back the storage and the host directory that belong together. To restore the log's snapshot"
+                        + " instead, move the state machine's storage away",
+                loader::leave);
     }
 
     private StartPlan beyondLog(String what, AppliedState found, AppliedState held,

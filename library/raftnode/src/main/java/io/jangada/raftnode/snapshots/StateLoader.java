@@ -3,6 +3,7 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
+import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.SnapshotStore;
@@ -26,8 +27,13 @@ record StateLoader(long group, SnapshotDirectory directory, StateMachine<?> mach
     /** Continues with the state machine's own state at {@code held}, or with the last save. */
     void keep(AppliedState held) throws IOException {
         setUnmatchedAside();
+        if (working == null && held.index() > 0 && mayHaveEndedInRestore()) {
+            try (StateSnapshot state = machine.snapshot()) {
+                state.persist();
+            }
+        }
         if (transfers != null) {
-            transfers.deleteAfterStart(machine, held); // First, because the load needs the space.
+            transfers.deleteAll(); // First, because the load needs the space.
         }
         if (working != null) {
             working.saves().open();
@@ -35,6 +41,12 @@ record StateLoader(long group, SnapshotDirectory directory, StateMachine<?> mach
             working.allowLoad();
         }
         recoverDirectoryState();
+    }
+
+    /* The new state may not be durable then, and this start deletes what a second restore would need. */
+    private boolean mayHaveEndedInRestore() throws IOException {
+        return directory.restoreMarks(group).exist()
+                || (transfers != null && transfers.complete().findAny().isPresent());
     }
 
     /** A {@code DirectoryState} keeps such a snapshot only until it has a save of it. So a crash has interrupted this restore. */

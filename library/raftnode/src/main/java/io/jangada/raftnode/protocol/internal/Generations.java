@@ -78,10 +78,6 @@ public final class Generations {
         return id.equals(start(2 * of(id.term())));
     }
 
-    public static boolean isStateStart(EntryId id) {
-        return id.equals(start(2 * of(id.term()) + 1));
-    }
-
     /** Whether a member whose term and commit index are {@code durable} has seen its group commit an entry. */
     public static boolean isPastStart(EntryId durable) {
         return durable.index() > start(range(durable.term())).index();
