@@ -325,7 +325,8 @@ public final class Machine {
         return new DataId(serial, lossCount, destroyCounts.getOrDefault(group, 0));
     }
 
-    Optional<DurableLog> readLog(MemoryDisk from, long group) {
+    /** The log of {@code group} on {@code from}; empty if it is unreadable. */
+    public Optional<DurableLog> readLog(MemoryDisk from, long group) {
         return DurableLog.read(from.copy(), MemberFiles.LOG,
                 SimCluster.wal(SimCluster.SEGMENT_BYTES), new WalIdentity(SimCluster.ID, id),
                 group);

@@ -11,8 +11,10 @@ import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.hosts.SimGroup;
 import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
+import io.jangada.simulation.internal.kit.DurableLog;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -109,10 +111,18 @@ final class MountingHost {
         machine.setApart(group.number);
     }
 
-    /** The position of the other history's database; {@link EntryId#ZERO} if it has none. */
-    EntryId strangersPosition(SimGroup group) {
-        Journal.Saved saved = stranger.databases.get(group.number);
-        return saved == null ? EntryId.ZERO : saved.at().last();
+    /** The database that the host would have with {@code volumes} of the other history; empty unless it has a position and commands. */
+    Optional<Journal.Saved> databaseWith(Set<Volume> volumes, SimGroup group) {
+        Machine owner = volumes.contains(Volume.DATABASE) ? stranger : machine;
+        return Optional.ofNullable(owner.databases.get(group.number))
+                .filter(saved -> saved.sum().count() > 0);
+    }
+
+    /** Whether the log that the host would have with {@code volumes} of the other history has the entry {@code id}. */
+    boolean logHasWith(Set<Volume> volumes, SimGroup group, EntryId id) {
+        Machine owner = volumes.contains(Volume.LOG) ? stranger : machine;
+        DurableLog log = owner.readLog(owner.disk().afterCrash(), group.number).orElseThrow();
+        return log.begin().equals(id) || log.entries().contains(id);
     }
 
     /** Copies the right {@code volumes} over the present files, as one restores a backup. They still count as wrong. */

@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.simulation.internal.volumes;
 
-import io.jangada.raft.model.EntryId;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
 import io.jangada.simulation.internal.hosts.SimCluster;
@@ -14,6 +13,7 @@ import io.jangada.simulation.internal.seed.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +47,8 @@ public final class VolumeRun {
     private final VolumeChecks checks;
     private final SimGroup.Settings settings;
     private final SimGroup group;
+    /** The history whose volumes the hosts have kept as a stranger's. */
+    private SimGroup other;
 
     public VolumeRun(long seed, Trace trace) {
         bed = new Testbed(seed % ALONE_SEED, "volumes", trace);
@@ -62,6 +64,7 @@ public final class VolumeRun {
         settings = new SimGroup.Settings(storage, 0, config -> config.snapshotCount(snapshotCount)
                 .catchUpEntries(catchUpEntries).electionTimeoutTicks(ELECTION_TICKS));
         group = newGroup();
+        other = group;
     }
 
     public static boolean takesPart(Scenario scenario) {
@@ -91,17 +94,16 @@ public final class VolumeRun {
     }
 
     /** Founds another history on empty volumes. Its restarts may raise its terms above those of the group. */
-    private SimGroup runTrial() throws IOException {
+    private void runTrial() throws IOException {
         bed.tell("another history begins");
-        SimGroup trial = newGroup();
-        hosts.forEach(host -> host.run(trial));
+        other = newGroup();
+        hosts.forEach(host -> host.run(other));
         for (int restarts = chance.between(0, 2); restarts >= 0; restarts--) {
-            checks.serves(NEW_GROUP_SERVES, trial);
-            use(trial);
+            checks.serves(NEW_GROUP_SERVES, other);
+            use(other);
             hosts.forEach(MountingHost::keepAsStranger);
-            hosts.forEach(host -> host.run(trial));
+            hosts.forEach(host -> host.run(other));
         }
-        return trial;
     }
 
     /** Deletes the trial's data, but may forget one volume. Its host comes last, so the others may have begun without it. */
@@ -163,30 +165,40 @@ public final class VolumeRun {
     /** Gives a minority, or the only voter, some volumes of the other history. */
     private void mixHistories() throws IOException {
         List<MountingHost> mixed = some(chance.between(1, Math.max(1, hosts.size() / 2)));
-        EntryId end = cluster.leaders(group).findFirst().map(leader -> leader.status().last())
-                .orElse(new EntryId(Long.MAX_VALUE, Long.MAX_VALUE));
+        List<Step> laterChecks = new ArrayList<>();
         for (MountingHost host : mixed) {
-            Set<Volume> volumes = chance.oneOf(PARTS);
-            if (!isNoticeable(volumes, host.strangersPosition(group), end)) {
-                volumes = EnumSet.of(Volume.LOG);
-            }
+            Set<Volume> volumes = drawMix(host);
+            SimGroup owner = volumes.contains(Volume.DATABASE) ? other : group;
+            host.databaseWith(volumes, group).ifPresent(database -> laterChecks
+                    .add(() -> checks.keepsData(host, owner, database.sum().count())));
             host.unmount(volumes);
             host.takeFromStranger(volumes, group);
         }
         endure(mixed, false);
+        for (Step check : laterChecks) {
+            check.make();
+        }
         remount(mixed);
     }
 
-    /*
-     * An only voter with both directories of the other history is that history. And a database has only a term and an index, so a log of
-     * another history may seem to fit it.
-     */
-    private boolean isNoticeable(Set<Volume> volumes, EntryId foreignDatabase, EntryId logEnd) {
-        if (volumes.containsAll(DIRECTORIES)) {
-            return hosts.size() > 1 && (volumes.equals(ALL) || !settings.storage().hasPosition());
+    private Set<Volume> drawMix(MountingHost host) {
+        Set<Volume> volumes = chance.oneOf(PARTS);
+        if (volumes.equals(DIRECTORIES) && settings.storage().hasPosition()
+                && host.databaseWith(volumes, group).isEmpty()) {
+            volumes = ALL; // The other log would fill the empty database with its own history.
         }
-        return !volumes.contains(Volume.DATABASE) || !settings.storage().hasPosition()
-                || foreignDatabase.term() > logEnd.term() + 1;
+        return isNoticeable(host, volumes) ? volumes : EnumSet.of(Volume.LOG);
+    }
+
+    /*
+     * A database has only a term and an index, so it passes beside any log with that entry. And an only voter with both directories of the
+     * other history is that history, unless its database contradicts them.
+     */
+    private boolean isNoticeable(MountingHost host, Set<Volume> volumes) {
+        boolean splitsHistories = volumes.contains(Volume.LOG) != volumes.contains(Volume.DATABASE);
+        return host.databaseWith(volumes, group).filter(_ -> splitsHistories)
+                .map(database -> !host.logHasWith(volumes, group, database.at().last()))
+                .orElse(hosts.size() > 1 || !volumes.containsAll(DIRECTORIES));
     }
 
     /** Lets a host have files of the other history, and copies a backup of its own directories over them. */
@@ -211,11 +223,11 @@ public final class VolumeRun {
         for (MountingHost host : hosts) {
             host.unmount(ALL);
         }
-        SimGroup second = runTrial();
+        runTrial();
         for (MountingHost host : chance.shuffled(hosts)) {
             host.remount(group);
             host.run(group);
-            checks.call(second, chance.span(Duration.ZERO, MISTAKE_MAX.dividedBy(2)));
+            checks.call(other, chance.span(Duration.ZERO, MISTAKE_MAX.dividedBy(2)));
             checks.call(group, chance.span(Duration.ZERO, MISTAKE_MAX.dividedBy(2)));
         }
     }
