@@ -15,6 +15,8 @@ import java.util.List;
  */
 final class Hunt {
     private static final int OPTIONS = 4;
+    /** The exit status that asks for a new process, which continues with the next bug. */
+    private static final int RESTART = 75;
     /** A repair run alone takes a fraction of the time of another seed. */
     private static final int REPAIR_RUNS_PER_SEED = 10;
 
@@ -46,7 +48,7 @@ final class Hunt {
             PlantedBug bug = PlantedBug.read(Path.of(patch));
             Path classes = shared.resolve(bug.name());
             if (isFirst(classes)) {
-                System.out.println(bug.name() + "\t" + hunt.verdict(bug, root, classes));
+                hunt.report(bug, root, classes);
             }
         }
     }
@@ -60,15 +62,19 @@ final class Hunt {
         }
     }
 
-    private String verdict(PlantedBug bug, Path root, Path classes) throws IOException {
+    private void report(PlantedBug bug, Path root, Path classes) throws IOException {
         Planting planted;
         try {
             planted = Planting.of(bug, root, classes);
         } catch (IllegalArgumentException e) {
-            return "not planted: " + oneLine(e.toString());
+            System.out.println(bug.name() + "\tnot planted: " + oneLine(e.toString()));
+            return;
         }
-        try (planted) {
-            return hunted(bug);
+        System.out.println(bug.name() + "\t" + hunted(bug));
+        try {
+            planted.close();
+        } catch (IllegalArgumentException _) { // HotSpot 25.0.3 cannot redefine some records a second time.
+            System.exit(RESTART);
         }
     }
 
