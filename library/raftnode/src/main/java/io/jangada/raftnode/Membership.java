@@ -84,7 +84,7 @@ public final class Membership {
      * do so within an election timeout.
      */
     public CompletableFuture<ChangeResult> promote(long id) {
-        return calls.begin(new ChangeRequest(Verb.PROMOTE, 0, id, List.of(), Duration.ZERO));
+        return calls.begin(ChangeRequest.promotion(id));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.jangada.raftnode.internal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.storage.Storage;
+import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -147,6 +149,16 @@ public final class GroupInternals {
      */
     public CompletableFuture<Boolean> handOver() {
         return node.leadership().handOver().request();
+    }
+
+    /** While this member leads, it promotes each learner among {@code voters} that has caught up. Replaces the earlier set. */
+    public void intendVoters(Set<Long> voters) {
+        node.membership().intendVoters(Set.copyOf(voters));
+    }
+
+    /** Like {@code Membership.remove} on the leader, but the caller is responsible for the quorum. */
+    public CompletableFuture<ChangeResult> removeUnchecked(long id) {
+        return node.membership().removeUnchecked(id);
     }
 
     /** Empty unless the group has a {@code DirectoryState}. {@code listener} follows its calls from now on. */

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -58,6 +59,7 @@ public final class MembershipCalls implements GroupPart {
     private final Supplier<CompletableFuture<ReadResult>> readIndex;
     /** Why this member cannot send a snapshot now. */
     private final Supplier<Optional<String>> snapshotObstacle;
+    private final Promotions promotions;
     private final List<OpenCall> open = new ArrayList<>();
     /** The result of the last call that has begun to change the voters. */
     private @Nullable CompletableFuture<ChangeResult> voterChange;
@@ -73,6 +75,7 @@ public final class MembershipCalls implements GroupPart {
         this.questions = questions;
         this.readIndex = readIndex;
         this.snapshotObstacle = snapshotObstacle;
+        promotions = new Promotions(group);
     }
 
     /** Begins a call of this member's application. */
@@ -80,6 +83,18 @@ public final class MembershipCalls implements GroupPart {
         CompletableFuture<ChangeResult> result = new GuardedFuture<>();
         post(new OpenCall(new ArrayDeque<>(plans(result).ofOwn(change)), true, result));
         return result;
+    }
+
+    /** Begins a removal on the leader, even if the remaining voters have no quorum. */
+    public CompletableFuture<ChangeResult> removeUnchecked(long id) {
+        CompletableFuture<ChangeResult> result = new GuardedFuture<>();
+        post(new OpenCall(new ArrayDeque<>(plans(result).ofUncheckedRemoval(id)), true, result));
+        return result;
+    }
+
+    /** While this member leads, it promotes each learner among {@code voters} that has caught up. Replaces the earlier set. */
+    public void intendVoters(Set<Long> voters) {
+        inbox.post(() -> promotions.intend(voters));
     }
 
     /** Begins a call that a peer has forwarded. */
@@ -203,7 +218,7 @@ public final class MembershipCalls implements GroupPart {
     /** Continues the open calls, once the core has taken all that waits for it. Call it after an event for which they may be waiting. */
     public void advance() {
         dropEnded();
-        if (!isIdle()) {
+        if (!open.isEmpty()) {
             var _ = group.node().fullStatus().thenAccept(this::check);
         }
     }
@@ -223,9 +238,7 @@ public final class MembershipCalls implements GroupPart {
             call.result().complete(new ChangeResult.Done(core.config().toConfState()));
             return;
         }
-        var view = new MembershipView(group.memberId(), core, group.health(),
-                group.status().isRemoved(), group.now());
-        switch (call.remaining().element().advance(view)) {
+        switch (call.remaining().element().advance(view(core))) {
             case MembershipStep.Verdict.Next() -> {
                 call.remaining().remove();
                 advance();
@@ -236,9 +249,24 @@ public final class MembershipCalls implements GroupPart {
         }
     }
 
+    private MembershipView view(Status core) {
+        return new MembershipView(group.memberId(), core, group.health(),
+                group.status().isRemoved(), group.now());
+    }
+
+    /* An open call may be a removal, which has just made its member a learner. */
     @Override
     public void tick(long nowTick) {
         advance();
+        if (open.isEmpty() && !promotions.waiting().isEmpty()) {
+            promotions.due(view(group.core().status())).ifPresent(this::promote);
+        }
+    }
+
+    /* Runs like a peer's call, so the application can make its own calls meanwhile. */
+    private void promote(long id) {
+        var _ = answer(ChangeRequest.promotion(id))
+                .thenAccept(answer -> promotions.ended(id, answer.result()));
     }
 
     @Override
@@ -248,7 +276,7 @@ public final class MembershipCalls implements GroupPart {
 
     @Override
     public boolean isIdle() {
-        return open.isEmpty();
+        return open.isEmpty() && promotions.waiting().isEmpty();
     }
 
     @Override

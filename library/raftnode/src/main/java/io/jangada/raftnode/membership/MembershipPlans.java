@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,12 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     /** Only a leader begins a forwarded call, so two members that take each other for the leader make no loop. */
     List<MembershipStep> ofForwarded(ChangeRequest change) {
         return of(change, together(onLeader(), calls.currentView()));
+    }
+
+    /** Removes a member without a look at the quorum. A leader that leaves steps down, and its successor makes the last step. */
+    List<MembershipStep> ofUncheckedRemoval(long id) {
+        return List.of(together(onLeader(), calls.currentView()), known(id),
+                removal(id, () -> exclusive));
     }
 
     private List<MembershipStep> of(ChangeRequest change, MembershipStep... first) {
@@ -231,21 +238,25 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         return together(exclusive, calls.quorumKept(voters -> voters.without(id)));
     }
 
-    /** Demotes the member if it votes, and removes it. A repair may promote it in between, so this allows for a second demotion. */
     private MembershipStep removal(long id) {
+        return removal(id, () -> quorumWithout(id));
+    }
+
+    /** Demotes the member if it votes, and removes it. A repair may promote it in between, so this allows for a second demotion. */
+    private MembershipStep removal(long id, Supplier<MembershipStep> demotionGuard) {
         MembershipStep givenUp = view -> MembershipSteps.refused(ChangeRefusal.CHANGE_IN_PROGRESS,
                 view, "member " + Long.toHexString(id)
                         + " was promoted to voter while it was being removed; retry the removal");
-        return MembershipSteps.inTurn(stepOut(id), stepOut(id), stepOut(id),
+        return MembershipSteps.inTurn(stepOut(id, demotionGuard.get()),
+                stepOut(id, demotionGuard.get()), stepOut(id, demotionGuard.get()),
                 when(view -> stays(view, id), givenUp));
     }
 
     /** Demotes a voter, or removes a learner. */
-    private MembershipStep stepOut(long id) {
+    private MembershipStep stepOut(long id, MembershipStep demotionGuard) {
         Predicate<MembershipView> votes = view -> view.config().incoming().contains(id);
-        MembershipStep quorumKept = quorumWithout(id);
         MembershipStep change = calls.propose(
-                view -> votes.test(view) ? quorumKept.advance(view) : MembershipSteps.NEXT,
+                view -> votes.test(view) ? demotionGuard.advance(view) : MembershipSteps.NEXT,
                 view -> Optional.of(simple(single(votes.test(view)
                         ? ConfChangeType.ADD_LEARNER_NODE
                         : ConfChangeType.REMOVE_NODE, id), List.of())));

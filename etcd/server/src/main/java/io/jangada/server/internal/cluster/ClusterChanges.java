@@ -4,15 +4,12 @@ package io.jangada.server.internal.cluster;
 import io.jangada.api.membership.Member;
 import io.jangada.api.membership.RaftAttributes;
 import io.jangada.mvcc.ReadView;
+import io.jangada.raft.Status;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.model.ConfChangeSingle;
-import io.jangada.raft.model.ConfChangeTransition;
-import io.jangada.raft.model.ConfChangeType;
+import io.jangada.raft.tracker.Progress;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Membership;
-import io.jangada.raftnode.MembershipResult;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.internal.GroupInternals;
@@ -26,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
 /**
- * Changes the membership, on the leader. A new voter starts as a learner, and votes once it has the log: see {@link VoterPromotion}. So a
+ * Changes the membership, on the leader. A new voter starts as a learner, and votes once it has the log: see {@link IntendedVoters}. So a
  * new member that is never started, or started wrongly, does not cost the quorum. Thread-safe; loops call the answers, which must not
  * block.
  */
@@ -146,7 +143,7 @@ public final class ClusterChanges {
                             attachment(id, urls, isLearner));
             case ClusterChange.Remove(long id) -> rules.isStrict()
                     ? membership.remove(id)
-                    : removeUnchecked(id);
+                    : GroupInternals.of(member.node()).removeUnchecked(id);
             case ClusterChange.Update(long id, PeerUrls urls) -> membership.update(
                     new io.jangada.raftnode.Member(id, urls.addresses()),
                     attachment(id, urls, false));
@@ -159,7 +156,7 @@ public final class ClusterChanges {
      * leader must get the request. */
     private CompletableFuture<ChangeResult> promote(long id) {
         return member.node().coreStatus()
-                .thenCompose(core -> connected.test(id) && VoterPromotion.isNear(id, core)
+                .thenCompose(core -> connected.test(id) && isNear(id, core)
                         ? member.node().membership().promote(id)
                         : CompletableFuture.completedFuture(new ChangeResult.Refused(
                                 core.progress().isEmpty()
@@ -171,35 +168,17 @@ public final class ClusterChanges {
                                         + " has caught up with the leader")));
     }
 
+    /** Whether {@code id} has nine tenths of the leader's log (etcd: isLearnerReady). */
+    private static boolean isNear(long id, Status leader) {
+        Progress progress = leader.progress().get(id);
+        return progress != null && progress.match() > 0
+                && progress.match() >= leader.basic().hardState().commit() / 10 * 9;
+    }
+
     private static Bytes attachment(long id, PeerUrls urls, boolean isLearner) {
         return Bytes.wrap(Member.newBuilder().setID(id).setRaftAttributes(RaftAttributes
                 .newBuilder().addAllPeerUrls(urls.texts()).setIsLearner(isLearner)).build()
                 .toByteArray());
-    }
-
-    /* With --strict-reconfig-check=false, the operator is responsible for the quorum. The removal has two steps, as in Membership. */
-    private CompletableFuture<ChangeResult> removeUnchecked(long id) {
-        // The core refuses the second step until it has heard that the first is applied. A retry of both steps could fail in the same way.
-        if (member.status().confState().learners().contains(id)) {
-            return changeUnchecked(ConfChangeType.REMOVE_NODE, id);
-        }
-        return changeUnchecked(ConfChangeType.ADD_LEARNER_NODE, id)
-                .thenCompose(first -> first instanceof ChangeResult.Done
-                        ? changeUnchecked(ConfChangeType.REMOVE_NODE, id)
-                        : CompletableFuture.completedFuture(first));
-    }
-
-    private CompletableFuture<ChangeResult> changeUnchecked(ConfChangeType type, long id) {
-        ConfChange change = new ConfChange.V2(ConfChangeTransition.AUTO,
-                List.of(new ConfChangeSingle(type, id)), Bytes.EMPTY);
-        return member.node().changeMembership(change).thenApply(result -> switch (result) {
-            case MembershipResult.Changed changed -> new ChangeResult.Done(changed.confState());
-            case MembershipResult.Refused refused -> new ChangeResult.Refused(
-                    ChangeRefusal.NOT_TAKEN, refused.leader(), refused.reason().name());
-            case MembershipResult.Invalid invalid -> new ChangeResult.Refused(
-                    ChangeRefusal.CHANGE_IN_PROGRESS, 0, invalid.explanation());
-            case MembershipResult.Unknown unknown -> new ChangeResult.Unknown(unknown.cause(), 0);
-        });
     }
 
     private void refused(ChangeRefusal reason, ClusterChange change, Answer answer,

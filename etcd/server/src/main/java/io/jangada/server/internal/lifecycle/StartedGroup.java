@@ -12,7 +12,7 @@ import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.apply.EntryMemory;
 import io.jangada.server.internal.apply.TimedMachine;
 import io.jangada.server.internal.cluster.ClusterVersion;
-import io.jangada.server.internal.cluster.VoterPromotion;
+import io.jangada.server.internal.cluster.IntendedVoters;
 import io.jangada.server.internal.corruption.CorruptionChecker;
 import io.jangada.server.internal.datadir.DataDirectory;
 import io.jangada.server.internal.duties.AutoCompactor;
@@ -87,7 +87,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
             store.countBytes(threads.background(), apply);
         }));
         AutoCompactor.of(member, threads.serverLoop()).start(member.config().autoCompaction());
-        new VoterPromotion(member).start();
+        new IntendedVoters(member).start();
         version.start();
         new QuotaGrace(member).start();
         corruption.start(member);

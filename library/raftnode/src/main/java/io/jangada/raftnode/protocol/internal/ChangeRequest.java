@@ -62,6 +62,10 @@ public record ChangeRequest(Verb verb, long leaving, long joining, List<HostPort
         return new ChangeRequest(Verb.REMOVE, id, 0, List.of(), Duration.ZERO);
     }
 
+    public static ChangeRequest promotion(long id) {
+        return new ChangeRequest(Verb.PROMOTE, 0, id, List.of(), Duration.ZERO);
+    }
+
     /** The joining member. */
     public Member member() {
         return new Member(joining, addresses);
