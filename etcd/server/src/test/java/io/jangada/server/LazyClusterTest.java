@@ -9,7 +9,8 @@ import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.PutResponse;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.RaftNode;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.server.config.CorruptionConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,18 +33,17 @@ final class LazyClusterTest {
         try (ThreeMembers members = new ThreeMembers(folder)) {
             members.startAll(CorruptionConfig.DEFAULT);
             members.put(1, KEY, KEY); // A read waits only 50 ms for its member to catch up, so the member must have the key already.
-            GroupInternals read = GroupInternals
-                    .of(members.server(1).member().orElseThrow().node());
+            RaftNode<?> read = members.server(1).member().orElseThrow().node();
             int reads = 0;
 
             do {
                 do {
                     putMany(members.channel(0));
-                } while (!read.isLazy());
+                } while (!TestHooks.isLazy(read));
                 assertThat(members.get(1, KEY)).isEqualTo(KEY);
                 assertThat(++reads).as("reads until the member is not lazy")
                         .isLessThanOrEqualTo(READS_MAX);
-            } while (read.isLazy());
+            } while (TestHooks.isLazy(read));
         }
     }
 

@@ -254,7 +254,7 @@ public final class RaftHost implements AutoCloseable {
         opening.host().get().lifeCycle().discard(group);
     }
 
-    /** For {@code GroupInternals}. */
+    /** For {@code ApiAccess}. */
     OpenHost running() {
         return opening.host().get();
     }

@@ -9,6 +9,7 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsManagers;
 import io.jangada.raftnode.files.HostFile;
+import io.jangada.raftnode.host.ApiAccess;
 import io.jangada.raftnode.host.HostOpening;
 import io.jangada.raftnode.host.HostSettings;
 import io.jangada.raftnode.loops.ApplyPool;
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link RaftHost} from the defaults. Not thread-safe. */
 public final class RaftHostBuilder {
+    static {
+        new ApiAccess(RaftNode::running, RaftHost::running,
+                (builder, directories) -> builder.stateDirectories = List.copyOf(directories))
+                .register();
+    }
+
     private final long clusterId;
     private final long memberId;
     private Path walDirectory;
@@ -145,11 +152,6 @@ public final class RaftHostBuilder {
     public RaftHostBuilder snapshotDirectory(Path value) {
         snapshotDirectory = Objects.requireNonNull(value, "snapshotDirectory");
         return this;
-    }
-
-    /** For {@code GroupInternals.tieStateDirectories}. */
-    void stateDirectories(List<Path> value) {
-        stateDirectories = List.copyOf(value);
     }
 
     /** Default: the file system. */

@@ -325,7 +325,7 @@ public final class RaftNode<R> {
         return running.get().stop();
     }
 
-    /** For sessions, {@code GroupInternals} and tests. */
+    /** For sessions, {@code ApiAccess} and tests. */
     RunningNode<R> running() {
         return running.get();
     }

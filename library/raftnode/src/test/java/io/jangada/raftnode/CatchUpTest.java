@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,8 +132,8 @@ final class CatchUpTest {
         awaitEqual();
         assertThat(snapshots).isOne();
         assertThat(cluster.leader()).isEqualTo(leader);
-        assertThat(GroupInternals.of(cluster.node(leader)).unreadableNanos())
-                .isPresent();
+        assertThat(GroupInternals.of(cluster.node(leader)).facts(MemberFact.ReadFailed.class))
+                .hasSize(1);
     }
 
     @Test

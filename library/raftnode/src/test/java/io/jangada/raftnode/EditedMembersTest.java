@@ -4,6 +4,7 @@ package io.jangada.raftnode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.wal.disk.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,8 +75,8 @@ class EditedMembersTest {
             assertThat(lines.beginningWith("there are two groups of this number")).hasSize(1);
         }
         cluster.loops.runFor(Duration.ofMinutes(1));
-        assertThat(GroupInternals.of(cluster.node(1)).hasHeardRival())
-                .as("long after the other leader was refused").isTrue();
-        assertThat(GroupInternals.of(cluster.node(2)).hasHeardRival()).isFalse();
+        assertThat(GroupInternals.of(cluster.node(1)).facts(MemberFact.RivalHeard.class))
+                .as("long after the other leader was refused").hasSize(1);
+        assertThat(GroupInternals.of(cluster.node(2)).facts(MemberFact.RivalHeard.class)).isEmpty();
     }
 }

@@ -17,6 +17,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.disk.DiskCall;
 import io.jangada.wal.disk.DiskError;
 import io.jangada.wal.disk.DiskFault;
@@ -636,7 +637,8 @@ class HistoryIdTest {
 
     /** What the server's health report gets. */
     private Map<Long, Long> otherHistories(long member) {
-        return GroupInternals.of(hosts.node(member, 1)).otherHistories();
+        return GroupInternals.of(hosts.node(member, 1)).facts(MemberProblem.OtherHistory.class)
+                .map(MemberProblem.OtherHistory::byPeer).findAny().orElse(Map.of());
     }
 
     private List<String> problems(long member) {

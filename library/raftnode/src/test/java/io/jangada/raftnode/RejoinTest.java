@@ -9,6 +9,7 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.Message;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotMark;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
@@ -418,8 +419,10 @@ class RejoinTest {
                     .hasSizeBetween(1, 3);
         }
         assertThat(cluster.running.keySet())
-                .map(id -> GroupInternals.of(cluster.node(id)))
-                .anyMatch(GroupInternals::isUnelectable).anyMatch(GroupInternals::hasLostData);
+                .flatMap(id -> GroupInternals.of(cluster.node(id)).facts())
+                .anyMatch(
+                        fact -> fact instanceof MemberProblem.NoLeader none && none.isUnelectable())
+                .anyMatch(MemberProblem.LostData.class::isInstance);
         assertThat(cluster.leader()).isZero();
     }
 

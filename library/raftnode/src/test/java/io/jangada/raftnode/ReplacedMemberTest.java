@@ -17,6 +17,7 @@ import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.OlderRecords;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.wal.SlotFile;
 import io.jangada.wal.disk.MemoryDisk;
@@ -248,7 +249,8 @@ class ReplacedMemberTest {
 
         voters.restartOn(1, cluster.disk(1).afterCrash());
 
-        assertThat(GroupInternals.of(hosts.node(1, 1)).hasLostData()).isTrue();
+        assertThat(GroupInternals.of(hosts.node(1, 1)).facts(MemberProblem.LostData.class))
+                .hasSize(1);
     }
 
     /** The demotion of release 0.5.0 does not record that the member was a voter. Only the member's disk does. */

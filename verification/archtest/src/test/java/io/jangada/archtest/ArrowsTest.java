@@ -17,7 +17,9 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.Session;
+import io.jangada.raftnode.host.ApiAccess;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.server.StartException;
 import io.jangada.simulation.Fault;
 import io.jangada.simulation.Scenario;
@@ -162,7 +164,7 @@ class ArrowsTest {
     @Test
     void partsOfRaftnodeDoNotUseTheClassesThatWireThem() {
         noClasses().that().resideInAPackage("io.jangada.raftnode.*..").and()
-                .doNotBelongToAnyOf(GroupInternals.class).should()
+                .doNotBelongToAnyOf(ApiAccess.class, GroupInternals.class, TestHooks.class).should()
                 .dependOnClassesThat(belongToAnyOf(RaftHost.class, RaftHostBuilder.class,
                         RaftNode.class, Membership.class, Session.class))
                 .check(House.CLASSES);

@@ -7,8 +7,8 @@ import io.jangada.cli.doctor.Survey.Seen;
 import io.jangada.cli.doctor.Survey.Silent;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.health.Check;
-import io.jangada.server.internal.health.LagFacts;
-import io.jangada.server.internal.health.QuorumFacts;
+import io.jangada.server.internal.health.LagFindings;
+import io.jangada.server.internal.health.QuorumFindings;
 import io.jangada.server.internal.health.Report;
 import io.jangada.server.internal.health.StoreFacts;
 import io.jangada.toolclient.output.GoText;
@@ -236,11 +236,11 @@ public record ClusterChecks(Survey survey) {
                     fact + "; no majority: " + answering + " of the " + voters
                             + " voters responded, but "
                             + (voters / 2 + 1) + " are needed",
-                    QuorumFacts.WAY_OUT);
+                    QuorumFindings.WAY_OUT);
         }
         return Finding.problem("quorum",
                 fact + "; no majority has elected a leader",
-                QuorumFacts.WAY_OUT);
+                QuorumFindings.WAY_OUT);
     }
 
     static Finding evenVoters(long count) {
@@ -262,16 +262,16 @@ public record ClusterChecks(Survey survey) {
             String name = name(one.id());
             // A leader knows the lag of its followers, but not that of a member that is cut off.
             if (one.report().isEmpty() || !leaderJudges || status.getLeader() == 0) {
-                LagFacts.behind(name, behind(one)).ifPresent(found::add);
+                LagFindings.behind(name, behind(one)).ifPresent(found::add);
             }
             if (one.report().isPresent()) {
                 continue;
             }
             if (status.getLeader() == 0) {
-                found.add(QuorumFacts.noLeader(name));
+                found.add(QuorumFindings.noLeader(name));
             }
             if (status.getIsLearner()) {
-                found.add(QuorumFacts.learner(name, one.id()));
+                found.add(QuorumFindings.learner(name, one.id()));
             }
             // The quota is 0 from etcd before 3.6.
             found.addAll(new StoreFacts(status.getDbSize(), status.getDbSizeQuota(),

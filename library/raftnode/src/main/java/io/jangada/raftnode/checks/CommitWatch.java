@@ -1,11 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.checks;
 
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
-import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -28,7 +27,7 @@ public final class CommitWatch implements GroupPart {
     private long behindAt = -1;
     private long behindSinceNanos;
     /** Written by the node loop, read by any thread. */
-    private volatile @Nullable GroupProblem problem;
+    private volatile @Nullable MemberProblem problem;
 
     /** @param isExplained whether the member receives a snapshot, or has a problem of its own that keeps it behind */
     public CommitWatch(Group group, PromiseLedger ledger, BooleanSupplier isExplained) {
@@ -67,7 +66,7 @@ public final class CommitWatch implements GroupPart {
                 + " The leader ignores this member or cannot hear it, or is still writing a snapshot for it."
                 + " Check the leader's log, and its metric of filtered messages")
                 .formatted(leader, commit, STALL_MAX.toSeconds());
-        problem = new Problem(GroupProblem.NO_PROGRESS, explanation);
+        problem = new MemberProblem.NoProgress(leader, commit, explanation);
         LOGGER.log(group.level(Level.WARNING, "the member makes no progress"),
                 explanation + " group=" + group.id());
     }
@@ -84,7 +83,7 @@ public final class CommitWatch implements GroupPart {
     }
 
     /** Any thread. */
-    public Optional<GroupProblem> problem() {
+    public Optional<MemberProblem> problem() {
         return Optional.ofNullable(problem);
     }
 }

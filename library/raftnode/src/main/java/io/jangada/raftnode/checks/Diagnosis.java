@@ -2,8 +2,8 @@
 package io.jangada.raftnode.checks;
 
 import io.jangada.raft.Status;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.FollowerDetails;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.Peers;
@@ -19,7 +19,11 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.status.internal.MemberDetails;
-import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import io.jangada.raftnode.status.internal.MemberFact;
+import io.jangada.raftnode.status.internal.MemberProblem;
+import io.jangada.raftnode.status.internal.MemberProblem.FoundersMissing;
+import io.jangada.raftnode.status.internal.MemberProblem.Loss;
+import io.jangada.raftnode.status.internal.MemberProblem.LostData;
 import io.jangada.raftnode.storage.GroupStorage;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -31,15 +35,15 @@ import java.util.Optional;
 
 /**
  * Describes a group for an operator. At each tick it copies what only the node loop may ask the core and {@link PeerHealth}. So a
- * description wakes no group, and waits for no loop. Belongs to the node loop, except {@link #followers} and {@link #problems}.
+ * description wakes no group, and waits for no loop. Belongs to the node loop, except {@link #followers}, {@link #facts} and {@link #problems}.
  */
 public final class Diagnosis implements GroupPart {
     private static final Logger LOGGER = System.getLogger(Diagnosis.class.getName());
 
     private record Sample(List<Seen> followers, List<Long> missingVoters) {}
 
-    private record Seen(long member, long match, long lagEntries, boolean isHeard,
-            long heardNanos) {}
+    private record Seen(long member, long match, long lagEntries, long lackedEntries,
+            boolean isHeard, long heardNanos) {}
 
     private final Group group;
     private final PeerHealth health;
@@ -116,7 +120,11 @@ public final class Diagnosis implements GroupPart {
                 long lagEntries = leader.basic().last().index() - (progress.match() == 0
                         ? storage.firstIndex() - 1
                         : progress.match());
-                now.add(new Seen(member, progress.match(), lagEntries, isHeard,
+                // A new leader knows nothing of a follower's log until the follower has accepted entries, or needs a snapshot.
+                long lackedEntries = progress.match() > 0 || progress.pendingSnapshot() > 0
+                        ? leader.basic().hardState().commit() - progress.match()
+                        : 0;
+                now.add(new Seen(member, progress.match(), lagEntries, lackedEntries, isHeard,
                         isHeard ? group.nanos() : heardNanos(member)));
             }
         });
@@ -142,45 +150,53 @@ public final class Diagnosis implements GroupPart {
                 .toList();
     }
 
+    /** The {@code problems}, followed by the facts that are none. */
+    public List<MemberFact> facts(RaftStatus raft, List<MemberProblem> problems) {
+        GroupStatus status = group.status();
+        ConfState conf = raft.confState();
+        List<MemberFact> facts = new ArrayList<>(problems);
+        boolean isVoter = conf.voters().contains(raft.memberId())
+                && (!conf.isJoint() || conf.votersOutgoing().contains(raft.memberId()));
+        if (!(isVoter && raft.votes()) && problems.stream()
+                .noneMatch(one -> one instanceof LostData || one instanceof FoundersMissing)) {
+            facts.add(new MemberFact.NoVote(isVoter));
+        }
+        if (status.hasHeardRival() && conf.voters().size() == 1) {
+            facts.add(new MemberFact.RivalHeard());
+        }
+        if (raft.applied() < raft.commit()) {
+            facts.add(new MemberFact.Unapplied(raft.commit() - raft.applied()));
+        }
+        last.followers().stream()
+                .filter(seen -> raft.isLeader() && seen.lackedEntries() > 0
+                        && reaches(seen.member()))
+                .forEach(seen -> facts
+                        .add(new MemberFact.FollowerLags(seen.member(), seen.lackedEntries())));
+        status.unreadableNanos().ifPresent(
+                nanos -> facts
+                        .add(new MemberFact.ReadFailed(Duration.ofNanos(group.nanos() - nanos))));
+        return facts;
+    }
+
     /** What is wrong now. {@code failedEntries} names the entries for which the state machine has thrown. */
-    public List<GroupProblem> problems(RaftStatus raft, String failedEntries) {
+    public List<MemberProblem> problems(RaftStatus raft, String failedEntries) {
         GroupStatus status = group.status();
         if (status.isStopped()) {
             return List.of(status.failure()
-                    .map(cause -> new Problem(GroupProblem.FAILED,
+                    .map(cause -> new MemberProblem.Stopped(true,
                             "the group has failed" + failedEntries + ": " + cause))
-                    .orElse(new Problem(GroupProblem.STOPPED,
+                    .orElse(new MemberProblem.Stopped(false,
                             "the application stopped the group on this host")));
         }
-        List<GroupProblem> problems = new ArrayList<>();
+        List<MemberProblem> problems = new ArrayList<>();
         fence.explainWait(raft.last()).ifPresentOrElse(
-                why -> problems.add(new Problem(GroupProblem.NO_STATE, why)),
+                why -> problems.add(new MemberProblem.NoState(why)),
                 () -> addMembership(status, problems));
-        Optional<String> lacksVolume = volumes.explain(group.id());
-        if (lacksVolume.isPresent() && votingRight.hasLoss()) {
-            problems.add(new Problem(GroupProblem.LOST_DATA, lacksVolume.get()
-                    + ". The member does not vote until a leader has repaired it. If the other members cannot"
-                    + " elect one, restart the host with the right volumes"));
-        } else if (votingRight.isMismatched()) {
-            problems.add(new Problem(GroupProblem.LOST_DATA,
-                    "the member's log does not continue its state, so it does not vote or answer until a leader has"
-                            + " repaired it. If the other members cannot elect one, put the right files back; the"
-                            + " host's log says which are missing"));
-        } else if (votingRight.isUnderRepair(status.membership())) {
-            problems.add(new Problem(GroupProblem.LOST_DATA,
-                    status.leader() != 0 || Generations.isPastStart(raft.last())
-                            ? "the member has lost data, and does not vote until a leader has repaired it"
-                            : "the host has lost data, possibly including this group's log. The member does not"
-                                    + " vote until a leader has repaired it. "
-                                    + LossScope.ADVICE_IF_LATE
-                                    + LossScope.adviceIfNew(group.id())));
-        }
-        missingFounders.explain()
-                .ifPresent(why -> problems.add(new Problem(GroupProblem.FOUNDER_MISSING, why)));
-        votingRight.dispute()
-                .ifPresent(why -> problems.add(new Problem(GroupProblem.LOST_DATA, why)));
+        explainLoss(status, raft).ifPresent(why -> problems.add(new LostData(loss(status), why)));
+        missingFounders.problem().ifPresent(problems::add);
+        votingRight.dispute().ifPresent(why -> problems.add(new MemberProblem.LossDisputed(why)));
         if (status.isOwnDiskFull() || status.refusal().isPresent()) {
-            problems.add(new Problem(GroupProblem.DISK_FULL,
+            problems.add(new MemberProblem.DiskFull(status.lacksRoom(), status.isBacklogFull(),
                     status.isOwnDiskFull()
                             ? "the member's disk is full: free some space"
                             : "the disks of too many other members are full: free some space on them"));
@@ -188,23 +204,25 @@ public final class Diagnosis implements GroupPart {
         addOlderPeers(problems);
         addStalls(raft, problems);
         status.difference()
-                .ifPresent(found -> problems.add(new Problem(GroupProblem.MEMBERS_DIFFER,
+                .ifPresent(found -> problems.add(new MemberProblem.MembersDiffer(
                         "the states of members " + Comparisons.hex(found.differing())
                                 + " differ at index " + found.index()
                                 + ": check that the state machine is deterministic")));
         return List.copyOf(problems);
     }
 
-    private void addMembership(GroupStatus status, List<GroupProblem> problems) {
+    private void addMembership(GroupStatus status, List<MemberProblem> problems) {
         List<Long> missing = last.missingVoters();
         if (status.isRemoved()) {
             problems.add(
-                    new Problem(GroupProblem.REMOVED, "the member was removed from the group"));
+                    new MemberProblem.Removed("the member was removed from the group"));
         } else if (!status.membership().isKnown()) {
-            problems.add(new Problem(GroupProblem.NO_STATE,
+            problems.add(new MemberProblem.NoState(
                     "the member is waiting for the leader to add it to the group and send it a snapshot"));
         } else if (status.leader() == 0) {
-            problems.add(new Problem(GroupProblem.NO_LEADER,
+            List<Long> voters = status.confState().voters();
+            problems.add(new MemberProblem.NoLeader(voters.size(),
+                    (int) voters.stream().filter(this::reaches).count(), status.isUnelectable(),
                     firstEntries.explainOtherList().orElse(
                             status.isMajority(voter -> !missing.contains(voter))
                                     ? "the member knows no leader, although it can reach a majority of the voters;"
@@ -213,12 +231,49 @@ public final class Diagnosis implements GroupPart {
                                             + " are unreachable, stopped, or unable to vote")));
         } else {
             firstEntries.explainWait(status.leader())
-                    .ifPresent(why -> problems.add(new Problem(GroupProblem.NO_STATE, why)));
+                    .ifPresent(why -> problems.add(new MemberProblem.NoState(why)));
         }
     }
 
+    private boolean reaches(long member) {
+        return member == group.memberId()
+                || (peers.isConnected(member) && peers.isAccepted(member));
+    }
+
+    private Optional<String> explainLoss(GroupStatus status, RaftStatus raft) {
+        Optional<String> lacksVolume = volumes.explain(group.id());
+        if (lacksVolume.isPresent() && votingRight.hasLoss()) {
+            return Optional.of(lacksVolume.get()
+                    + ". The member does not vote until a leader has repaired it. If the other members cannot"
+                    + " elect one, restart the host with the right volumes");
+        }
+        if (votingRight.isMismatched()) {
+            return Optional.of(
+                    "the member's log does not continue its state, so it does not vote or answer until a leader has"
+                            + " repaired it. If the other members cannot elect one, put the right files back; the"
+                            + " host's log says which are missing");
+        }
+        if (!votingRight.isUnderRepair(status.membership())) {
+            return Optional.empty();
+        }
+        return Optional.of(status.leader() != 0 || Generations.isPastStart(raft.last())
+                ? "the member has lost data, and does not vote until a leader has repaired it"
+                : "the host has lost data, possibly including this group's log. The member does not"
+                        + " vote until a leader has repaired it. " + LossScope.ADVICE_IF_LATE
+                        + LossScope.adviceIfNew(group.id()));
+    }
+
+    private Loss loss(GroupStatus status) {
+        if (votingRight.isLeftBehind()) {
+            return status.confState().voters().size() > 1
+                    ? Loss.LEFT_BEHIND_WITH_OTHERS
+                    : Loss.LEFT_BEHIND_ALONE;
+        }
+        return volumes.differ() ? Loss.LACKS_VOLUME : Loss.REPAIRABLE;
+    }
+
     /* A member that asks also waits for an older peer that has stopped since. */
-    private void addOlderPeers(List<GroupProblem> problems) {
+    private void addOlderPeers(List<MemberProblem> problems) {
         boolean asks = votingRight.state() == VotingRight.State.ASKING;
         List<Long> older = asks
                 ? group.members().stream().filter(peers::isTooOld).sorted().toList()
@@ -226,7 +281,7 @@ public final class Diagnosis implements GroupPart {
                         .filter(id -> group.members().contains(id) || votingRight.isLeftBehind())
                         .toList();
         if (!older.isEmpty()) {
-            problems.add(new Problem(GroupProblem.OLDER_PEER,
+            problems.add(new MemberProblem.OlderPeers(
                     "the member ignores the members " + Comparisons.hex(older)
                             + ", which run a release older than 0.7.0: " + Peers.UPGRADE_ADVICE
                             + (asks
@@ -235,18 +290,18 @@ public final class Diagnosis implements GroupPart {
         }
     }
 
-    private void addStalls(RaftStatus raft, List<GroupProblem> problems) {
+    private void addStalls(RaftStatus raft, List<MemberProblem> problems) {
         Stalls stalls = peers.stalls(group.memberId());
         if (stalls.disk()) {
-            problems.add(new Problem(GroupProblem.DISK_HANGS,
+            problems.add(new MemberProblem.DiskHangs(
                     "a write or fsync of the log has stalled: check the disk"));
         }
         if (group.status().hangs()) {
-            problems.add(new Problem(GroupProblem.APPLY_HANGS,
+            problems.add(new MemberProblem.ApplyWaits(true,
                     "a call to the state machine hangs after applied index " + raft.applied()
                             + "; see the stack trace in the host's log"));
         } else if (group.status().apply().lacksThread() && raft.applied() < raft.commit()) {
-            problems.add(new Problem(GroupProblem.APPLY_BLOCKED,
+            problems.add(new MemberProblem.ApplyWaits(false,
                     "the group is waiting to apply entries, because slow state machine calls occupy all apply"
                             + " threads of the host"));
         }

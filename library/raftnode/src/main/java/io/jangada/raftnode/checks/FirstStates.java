@@ -5,13 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
-import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -120,10 +119,10 @@ public final class FirstStates implements GroupPart {
     }
 
     /** Any thread. */
-    public Optional<GroupProblem> problem() {
+    public Optional<MemberProblem> problem() {
         return differing.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new MemberDetails.Problem(GroupProblem.MEMBERS_DIFFER, explain()));
+                : Optional.of(new MemberProblem.MembersDiffer(explain()));
     }
 
     private String explain() {

@@ -3,13 +3,14 @@ package io.jangada.raftnode.checks;
 
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells the operator for which voters a new directory waits. Belongs to the node loop, except {@link #explain}. */
+/** Tells the operator for which voters a new directory waits. Belongs to the node loop, except {@link #problem}. */
 final class MissingFounders {
     private static final Logger LOGGER = System.getLogger(MissingFounders.class.getName());
     /** Founders that start together have answered by then. */
@@ -40,9 +41,9 @@ final class MissingFounders {
         return !group.advisesDeclareNew() || logged.containsAll(right.missingFounders());
     }
 
-    Optional<String> explain() {
+    Optional<MemberProblem> problem() {
         return Optional.of(right.missingFounders()).filter(ids -> !ids.isEmpty())
-                .map(this::explain);
+                .map(ids -> new MemberProblem.FoundersMissing(ids, explain(ids)));
     }
 
     private String explain(List<Long> missing) {

@@ -24,7 +24,7 @@ import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
-import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.raftnode.storage.SetAside;
 import io.jangada.wal.WalFullException;
 import io.jangada.wal.disk.DiskFullException;
@@ -82,7 +82,7 @@ final class DataReplacement implements GroupPart {
     /** When the next attempt is due, or when the snapshot is late. */
     private long dueNanos;
     /** Written by the node loop, read by any thread. */
-    private volatile @Nullable GroupProblem problem;
+    private volatile @Nullable MemberProblem problem;
 
     DataReplacement(GroupRepair repair, GroupLog log, Snapshots snapshots, Compaction compaction,
             GroupPeers peers, EntryApplier<?> applier, ApplyLoop applyLoop, Files files) {
@@ -245,11 +245,11 @@ final class DataReplacement implements GroupPart {
             LOGGER.log(group.level(Level.WARNING, "the repair waits"),
                     explanation + " group=" + group.id());
         }
-        problem = new Problem(kind, explanation);
+        problem = new MemberProblem.RepairWaits(kind, explanation);
     }
 
     /** Why the repair makes no progress. Any thread. */
-    Optional<GroupProblem> problem() {
+    Optional<MemberProblem> problem() {
         return Optional.ofNullable(problem);
     }
 

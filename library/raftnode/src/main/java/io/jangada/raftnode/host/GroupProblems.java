@@ -18,11 +18,15 @@ import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberFact;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.raftnode.storage.WalWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Collects what is wrong with this member of a group, from the parts that know. Thread-safe. */
 final class GroupProblems {
@@ -63,12 +67,22 @@ final class GroupProblems {
     /** See {@code RaftNode.details}. {@code version} is the program's. */
     GroupDetails details(int version) {
         RaftStatus now = status.get();
-        List<GroupProblem> problems = causes(now);
-        if (problems.isEmpty()) {
-            commitWatch.problem().ifPresent(problems::add);
-        }
         return new MemberDetails(group.id(), Generations.of(now.last().term()), version, now,
-                diagnosis.followers(), problems);
+                diagnosis.followers(), problems(now).stream()
+                        .<GroupProblem>map(
+                                one -> new MemberDetails.Problem(one.kind(), one.explanation()))
+                        .toList());
+    }
+
+    /** The problems of {@link #details} with their types, and the other facts. */
+    List<MemberFact> facts() {
+        RaftStatus now = status.get();
+        return diagnosis.facts(now, problems(now));
+    }
+
+    private List<MemberProblem> problems(RaftStatus now) {
+        List<MemberProblem> causes = causes(now);
+        return causes.isEmpty() ? commitWatch.problem().stream().toList() : causes;
     }
 
     private boolean mayStayBehind() {
@@ -78,20 +92,25 @@ final class GroupProblems {
     }
 
     /* The problems whose cause this member knows. */
-    private List<GroupProblem> causes(RaftStatus now) {
-        List<GroupProblem> problems = new ArrayList<>(
+    private List<MemberProblem> causes(RaftStatus now) {
+        List<MemberProblem> problems = new ArrayList<>(
                 diagnosis.problems(now, failureLog.get().entries()));
         founderCheck.explainWait(now.last()).ifPresent(
-                why -> problems.add(new MemberDetails.Problem(GroupProblem.OUTNUMBERED, why)));
+                why -> problems.add(new MemberProblem.Outnumbered(why)));
         writer.unreadable(group.id()).ifPresent(
-                why -> problems.add(new MemberDetails.Problem(GroupProblem.LOG_UNREADABLE, why)));
+                why -> problems.add(new MemberProblem.LogUnreadable(why)));
         if (!now.stopped()) {
             otherHistories.explain().ifPresent(why -> problems
-                    .addFirst(new MemberDetails.Problem(GroupProblem.OTHER_HISTORY, why)));
+                    .addFirst(new MemberProblem.OtherHistory(historyIds(), why)));
             problems.addAll(snapshots.problems());
             replacement.problem().ifPresent(problems::add);
             firstStates.flatMap(FirstStates::problem).ifPresent(problems::add);
         }
         return problems;
+    }
+
+    private Map<Long, Long> historyIds() {
+        return otherHistories.byPeer().entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, peer -> peer.getValue().number()));
     }
 }

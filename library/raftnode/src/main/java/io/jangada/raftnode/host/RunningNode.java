@@ -65,6 +65,7 @@ import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
+import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.raftnode.trace.internal.Inside;
@@ -315,6 +316,10 @@ public final class RunningNode<R> {
 
     public GroupDetails details() {
         return problems.details(host.settings().version());
+    }
+
+    public List<MemberFact> facts() {
+        return problems.facts();
     }
 
     public RaftStatus status() {

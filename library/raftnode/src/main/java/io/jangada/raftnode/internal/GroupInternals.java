@@ -2,7 +2,6 @@
 package io.jangada.raftnode.internal;
 
 import io.jangada.raft.model.Bytes;
-import io.jangada.raft.storage.Storage;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.Member;
@@ -10,74 +9,42 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftHostBuilder;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.host.OpenHost;
+import io.jangada.raftnode.host.ApiAccess;
 import io.jangada.raftnode.host.RunningNode;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.HistoryId;
-import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.Laziness;
 import io.jangada.raftnode.status.internal.Declaration;
-import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The one way by which Jangada's other modules reach what the API of a group does not show. Not for applications. Thread-safe; never
+ * The way by which the server and the client reach what the API of a group does not show. Not for applications. Thread-safe; never
  * blocks.
  */
 public final class GroupInternals {
-    /** The methods are not public, because they would then be API. Code of the same module may still look them up. */
-    private static final Method RUNNING = method(RaftNode.class, "running");
-    private static final Method RUNNING_HOST = method(RaftHost.class, "running");
-    private static final Method STATE_DIRECTORIES = method(RaftHostBuilder.class,
-            "stateDirectories", List.class);
-
     private final RunningNode<?> node;
 
     private GroupInternals(RunningNode<?> node) {
         this.node = node;
     }
 
-    private static Method method(Class<?> type, String name, Class<?>... parameters) {
-        try {
-            Method method = type.getDeclaredMethod(name, parameters);
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException missing) {
-            throw new IllegalStateException(missing);
-        }
-    }
-
     /** The internals of {@code node}. This opens a host that is only prepared, as most methods of the node do. */
     public static GroupInternals of(RaftNode<?> node) {
-        return new GroupInternals((RunningNode<?>) invoke(RUNNING, node));
-    }
-
-    private static Object invoke(Method method, Object target, Object... arguments) {
-        try {
-            return method.invoke(target, arguments);
-        } catch (ReflectiveOperationException failed) {
-            throw failed.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException(failed);
-        }
+        return new GroupInternals(ApiAccess.get().node().apply(node));
     }
 
     /** Lets the host tie the {@code directories} of a persistent state to its own. Each start must name the same directories. */
     public static void tieStateDirectories(RaftHostBuilder host, List<Path> directories) {
-        Object _ = invoke(STATE_DIRECTORIES, host, directories);
+        ApiAccess.get().stateDirectories().accept(host, directories);
     }
 
     /** The sessions of {@code node} for clients in other processes. */
@@ -88,13 +55,13 @@ public final class GroupInternals {
 
     /** Checks with all known hosts whether {@code group} may be new. {@code host} need not have it. The future fails with a refusal. */
     public static CompletableFuture<Declaration> planDeclaration(RaftHost host, long group) {
-        return ((OpenHost) invoke(RUNNING_HOST, host)).newGroups().plan(group);
+        return ApiAccess.get().host().apply(host).newGroups().plan(group);
     }
 
     /** Repeats that check, and lets the waiting founders vote if the plan still has {@code planId}. */
     public static CompletableFuture<Declaration> declareNew(RaftHost host, long group,
             String planId) {
-        return ((OpenHost) invoke(RUNNING_HOST, host)).newGroups().declare(group, planId);
+        return ApiAccess.get().host().apply(host).newGroups().declare(group, planId);
     }
 
     /** Names the generation of a member's log. Logs with different names do not belong to the same history. */
@@ -161,26 +128,6 @@ public final class GroupInternals {
         return node.membership().removeUnchecked(id);
     }
 
-    /** Empty unless the group has a {@code DirectoryState}. {@code listener} follows its calls from now on. */
-    public Optional<DirectoryProbe> probeDirectory(DirectoryProbe.Listener listener) {
-        return node.directoryState().map(state -> state.probe(listener));
-    }
-
-    /** The same for a state machine that no group runs. */
-    public static Optional<DirectoryProbe> probeDirectory(StateMachine<?> machine) {
-        return WorkingState.in(machine).map(state -> state.probe(new DirectoryProbe.Listener() {}));
-    }
-
-    /** Lets a new group replace the data of a {@code DirectoryState} in {@code machine} that does not implement {@code hasData}. */
-    public static void assumeNoData(StateMachine<?> machine) {
-        WorkingState.in(machine).ifPresent(WorkingState::assumeNoData);
-    }
-
-    /** The stable log. It belongs to the node loop. */
-    public Storage storage() {
-        return node.reported().storage();
-    }
-
     /**
      * The group's current internal state, even if it has stopped. The node loop completes the
      * future. Unless the host is tracing, the result has no Readys, messages or elections.
@@ -189,24 +136,19 @@ public final class GroupInternals {
         return node.inside();
     }
 
-    /** Whether the log or the state waits for room on the disk. */
-    public boolean lacksRoom() {
-        return node.group().status().lacksRoom();
+    /** What an operator may need to know about this member now. */
+    public List<MemberFact> facts() {
+        return node.facts();
     }
 
-    /** Whether entries that wait for the state machine have used up the log's share of the disk. */
-    public boolean isBacklogFull() {
-        return node.group().status().isBacklogFull();
+    /** The {@link #facts} of one {@code type}. */
+    public <F extends MemberFact> Stream<F> facts(Class<F> type) {
+        return facts().stream().filter(type::isInstance).map(type::cast);
     }
 
     /** The duration of the log's current force so far; 0 if there is none. */
     public long forcingNanos() {
         return node.host().writer().forcingNanos();
-    }
-
-    /** Whether this member is lazy: see {@link #lazy}. */
-    public boolean isLazy() {
-        return node.group().laziness().isLazy();
     }
 
     /** Whether the group has removed this member, as far as it has heard. The answer stays after a stop. */
@@ -222,79 +164,29 @@ public final class GroupInternals {
         node.host().peers().makeRemovalsFinal();
     }
 
-    /** Whether this member has lost data, and waits for its repair. */
-    public boolean hasLostData() {
-        return node.reported().votingRight().isUnderRepair(node.group().status().membership())
-                && !isLeftBehind();
-    }
-
-    /** Whether the host's directories have different markers. */
-    public boolean lacksVolume() {
-        return node.host().volumes().differ();
-    }
-
-    /** The voters that must answer before this member's new directory votes. */
-    public List<Long> missingFounders() {
-        return node.reported().votingRight().missingFounders();
-    }
-
     /** The random ID of the directory that has the log. It is the same at each start, unless the directory turns out to be an older copy. */
     public int directoryId() {
         return node.host().run().directoryId();
     }
 
-    /** Keeps the advice to call {@code declareNew} out of the log. The caller then logs the {@link #missingFounders} itself. */
+    /** Keeps the advice to call {@code declareNew} out of the log. The caller then logs the missing founders itself. */
     public void omitDeclareNewAdvice() {
         node.group().omitDeclareNewAdvice();
     }
 
-    /** Lets a new directory vote without the answers of the {@link #missingFounders}. Unlike {@code declareNew}, it ends no loss. */
+    /** Lets a new directory vote without the answers of the missing founders. Unlike {@code declareNew}, it ends no loss. */
     public void waiveMissingFounders() {
         node.inbox().post(node.reported().votingRight()::waiveAdmission);
     }
 
-    /** Whether this member has a loss, so that its state proves nothing. Unlike {@link #hasLostData}, this ends before its promotion. */
+    /** Whether this member has a loss, so that its state proves nothing. This ends before its promotion. */
     public boolean hasLoss() {
         return node.reported().votingRight().hasLoss();
-    }
-
-    /** Whether {@code peer} has told this run what it knows of this member's promises. */
-    public boolean hasAnswerOf(long peer) {
-        return node.reported().votingRight().hasAnswerOf(peer);
-    }
-
-    /** Whether this member may have written another history than the group, alone or with other members. */
-    public boolean isLeftBehind() {
-        return node.reported().votingRight().isLeftBehind();
     }
 
     /** The committed ID of this member's history; 0 if it has none. */
     public long history() {
         HistoryId id = node.reported().history();
         return id.isCommitted() ? id.number() : 0;
-    }
-
-    /** The connected peers that this member ignores because they have another history, with the IDs of those histories. */
-    public Map<Long, Long> otherHistories() {
-        return node.reported().otherHistories().byPeer().entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, peer -> peer.getValue().number()));
-    }
-
-    /** Whether too many voters have lost data for an election. */
-    public boolean isUnelectable() {
-        return node.group().status().isUnelectable();
-    }
-
-    /**
-     * Whether this member, leading alone, has heard the leader of another group of its number since its start. It refuses that leader soon
-     * afterwards, so silence does not show that the other group has ended.
-     */
-    public boolean hasHeardRival() {
-        return node.group().status().hasHeardRival();
-    }
-
-    /** When this member last failed to read old entries; by the host's clock. */
-    public OptionalLong unreadableNanos() {
-        return node.group().status().unreadableNanos();
     }
 }

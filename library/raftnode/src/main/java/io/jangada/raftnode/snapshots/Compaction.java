@@ -14,6 +14,7 @@ import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.SendableSnapshot;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotMark;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -298,7 +299,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
 
     /** Why a member that needs a snapshot does not get one from this leader now. */
     public Optional<String> obstacleToSending() {
-        return failures.ofState().or(failures::ofCopy)
+        return failures.ofState().or(failures::ofCopy).map(MemberProblem::explanation)
                 .or(() -> Optional.of("its snapshot is still being written; retry later")
                         .filter(_ -> isWriting));
     }

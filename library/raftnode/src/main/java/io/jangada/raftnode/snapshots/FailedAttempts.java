@@ -2,6 +2,7 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raftnode.Clock;
+import io.jangada.raftnode.status.internal.MemberProblem.SaveFailed;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,19 +43,21 @@ final class FailedAttempts {
         forPeer = null;
     }
 
-    Optional<String> ofState() {
+    Optional<SaveFailed> ofState() {
         return Optional.ofNullable(stateReason)
-                .map(reason -> "the state machine's state could not be saved, so the log grows until a save succeeds, and a new or"
-                        + " repaired member may wait for its snapshot: " + reason
-                        + ". Repair the cause; RaftNode.takeSnapshot retries at once");
+                .map(reason -> new SaveFailed(false, reason,
+                        "the state machine's state could not be saved, so the log grows until a save succeeds, and a new or"
+                                + " repaired member may wait for its snapshot: " + reason
+                                + ". Repair the cause; RaftNode.takeSnapshot retries at once"));
     }
 
-    Optional<String> ofCopy() {
+    Optional<SaveFailed> ofCopy() {
         return Optional.ofNullable(forPeer)
                 .filter(last -> clock.nanos() - last.nanos() < PEER_NANOS)
-                .map(last -> "another member waits for a snapshot, which could not be written: "
-                        + last.reason()
-                        + ". Repair the cause, or transfer the leadership");
+                .map(last -> new SaveFailed(true, last.reason(),
+                        "another member waits for a snapshot, which could not be written: "
+                                + last.reason()
+                                + ". Repair the cause, or transfer the leadership"));
     }
 
     private static String reason(Exception failure) {

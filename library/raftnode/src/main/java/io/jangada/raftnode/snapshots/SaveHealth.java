@@ -1,11 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.state.AppliedIndex;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -187,8 +186,8 @@ final class SaveHealth {
         return neededBytes > freeBytes
                 ? Optional.of(SaveSpace.shortage("recover", neededBytes, freeBytes))
                 : problems().stream()
-                        .filter(problem -> problem.kind().equals(GroupProblem.SAVE_FAILED))
-                        .map(GroupProblem::explanation).findFirst();
+                        .filter(MemberProblem.SaveFailed.class::isInstance)
+                        .map(MemberProblem::explanation).findFirst();
     }
 
     /** Throws if no snapshot may replace the application's data. Any thread. */
@@ -199,13 +198,13 @@ final class SaveHealth {
         }
     }
 
-    List<GroupProblem> problems() {
-        List<GroupProblem> problems = new ArrayList<>();
+    List<MemberProblem> problems() {
+        List<MemberProblem> problems = new ArrayList<>();
         Consumer<String> saveFailed = why -> problems
-                .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why));
+                .add(new MemberProblem.SaveFailed(false, why, why));
         Optional<WorkingState.Hold> hold = working.hold();
         if (hold.isPresent()) {
-            problems.add(new MemberDetails.Problem(GroupProblem.NO_STATE, hold.get().reason()));
+            problems.add(new MemberProblem.NoState(hold.get().reason()));
         } else if (applied.index() == 0 && !saves.reachesLog(0)) {
             saveFailed.accept("the last saved state is missing from " + saves.root()
                     + ". The member waits for a snapshot from a leader, and does not touch the working files of"
@@ -219,7 +218,7 @@ final class SaveHealth {
                             + UNFINISHED_MAX.toMinutes() + " minutes");
         }
         Optional.ofNullable(shortage).ifPresent(
-                why -> problems.add(new MemberDetails.Problem(GroupProblem.DISK_LOW, why)));
+                why -> problems.add(new MemberProblem.DiskLow(why)));
         return problems;
     }
 }

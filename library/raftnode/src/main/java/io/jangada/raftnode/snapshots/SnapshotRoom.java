@@ -2,9 +2,8 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.network.SnapshotOffer;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.state.AppliedIndex;
-import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
@@ -71,8 +70,8 @@ final class SnapshotRoom {
     }
 
     /** The last refusal, unless the member has caught up without that snapshot. */
-    Optional<GroupProblem> problem() {
+    Optional<MemberProblem> problem() {
         return Optional.ofNullable(refusal).filter(last -> applied.index() < last.index())
-                .map(last -> new MemberDetails.Problem(GroupProblem.DISK_LOW, last.explanation()));
+                .map(last -> new MemberProblem.DiskLow(last.explanation()));
     }
 }

@@ -9,7 +9,6 @@ import io.jangada.raft.model.Message;
 import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.NewerVersionException;
 import io.jangada.raftnode.SnapshotProgress;
@@ -27,7 +26,7 @@ import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.ReceivedSnapshot;
 import io.jangada.raftnode.state.SendableSnapshot;
-import io.jangada.raftnode.status.internal.MemberDetails;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
@@ -39,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,22 +255,22 @@ public final class Snapshots implements GroupPart {
     }
 
     /** What keeps this member from saving, restarting or taking a snapshot. Any thread. */
-    public List<GroupProblem> problems() {
-        List<GroupProblem> problems = new ArrayList<>();
+    public List<MemberProblem> problems() {
+        List<MemberProblem> problems = new ArrayList<>();
         room.problem().ifPresent(problems::add);
         if (health != null) {
             problems.addAll(health.problems());
         }
-        Stream.concat(failures.ofState().stream(), failures.ofCopy().stream())
-                .forEach(why -> problems
-                        .add(new MemberDetails.Problem(GroupProblem.SAVE_FAILED, why)));
+        failures.ofState().ifPresent(problems::add);
+        failures.ofCopy().ifPresent(problems::add);
         return problems;
     }
 
     /** See {@link SaveHealth#obstacleToRecovery}. Any thread. */
     public Optional<String> obstacleToRecovery() {
         return Optional.ofNullable(health)
-                .flatMap(known -> known.obstacleToRecovery().or(failures::ofState));
+                .flatMap(known -> known.obstacleToRecovery()
+                        .or(() -> failures.ofState().map(MemberProblem::explanation)));
     }
 
     /** Sends the snapshot of {@code message}, and reports to the core whether it has arrived. */

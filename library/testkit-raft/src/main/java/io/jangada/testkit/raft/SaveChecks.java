@@ -7,7 +7,7 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
     SaveChecks(RaftNode<?> node, GroupSaves group) {
         this.node = node;
         this.group = group;
-        state = GroupInternals.of(node).probeDirectory(this).orElse(null);
+        state = TestHooks.probeDirectory(node, this).orElse(null);
         if (state != null) {
             node.addObserver(new RaftObserver() {
                 @Override

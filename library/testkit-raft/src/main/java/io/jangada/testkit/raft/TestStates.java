@@ -2,7 +2,7 @@
 package io.jangada.testkit.raft;
 
 import io.jangada.raftnode.StateMachine;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class TestStates<R, S> {
     }
 
     Optional<DirectoryProbe> probe(S state) {
-        return GroupInternals.probeDirectory(machine(state));
+        return TestHooks.probeDirectory(machine(state));
     }
 
     void beginClosing() {

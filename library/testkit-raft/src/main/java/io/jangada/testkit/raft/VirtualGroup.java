@@ -9,6 +9,7 @@ import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,7 +68,7 @@ final class VirtualGroup<R, S> {
                         Stream.concat(founders.stream(), Stream.of(self)).toList());
         S state = states.create(self.id());
         StateMachine<R> machine = states.machine(state);
-        GroupInternals.assumeNoData(machine);
+        TestHooks.assumeNoData(machine);
         try {
             RaftNode<R> node = host.start(options.apply(config.limits(LIMITS)).build(), machine);
             maybeWaiveFounders(self.id(), GroupInternals.of(node));
@@ -100,7 +101,7 @@ final class VirtualGroup<R, S> {
     private void maybeClose(Running<R, S> gone) {
         try {
             if (states.closes()) {
-                GroupInternals.probeDirectory(gone.machine())
+                TestHooks.probeDirectory(gone.machine())
                         .ifPresent(state -> state.awaitSave(VirtualHosts.WAIT_MAX));
                 states.close(gone.state());
             }

@@ -55,7 +55,7 @@ public enum Check {
      * The pace of replicating and applying.
      *
      * <p>Warning: The member or one of its followers is over 5,000 entries behind, or the member has applied none of its pending entries
-     * for 5 s. Or it cannot write the snapshot that a follower needs.
+     * for 5 s. Or it is stuck behind its leader for 10 s, or cannot save its database or a follower's snapshot.
      *
      * <p>Problem: Unapplied entries have filled the WAL up to {@code --max-wal-bytes}.
      */
@@ -63,7 +63,7 @@ public enum Check {
     /**
      * The free space.
      *
-     * <p>Warning: Less than 5 % of the disk is free, and also less than 1 GiB.
+     * <p>Warning: Less than 5 % of the disk is free, and also less than 1 GiB. Or the leader's snapshot does not fit.
      *
      * <p>Problem: The disk has no space for the log or the database.
      */

@@ -4,7 +4,6 @@ package io.jangada.server.internal.health;
 import io.jangada.server.internal.text.ByteSizes;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,15 +11,13 @@ import java.util.stream.Stream;
 /**
  * What a member knows of its disks. Immutable.
  *
- * @param isFull whether the log or the state waits for room
  * @param rooms the file systems of its directories
  * @param forcing the duration of the log's current force so far
  * @param slowForce the latest slow force within {@link History#MEMORY}; zero if there was none
- * @param failedToRead whether it has lately failed to read old entries
  * @param setAside the files and directories that it has set aside
  */
-record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration slowForce,
-        boolean failedToRead, List<Path> setAside) {
+record DiskFacts(List<Room> rooms, Duration forcing, Duration slowForce,
+        List<Path> setAside) {
 
     /** The member logs a force that takes so long. */
     static final Duration SLOW_FORCE = Duration.ofMillis(500);
@@ -40,16 +37,29 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
         }
     }
 
-    List<Finding> judge(String name) {
-        return Stream.of(room(name), speed(name), damage(name)).flatMap(List::stream).toList();
+    /** @param isFull whether the member is reported as {@link #full} */
+    List<Finding> judge(String name, boolean isFull) {
+        return Stream.of(isFull ? List.<Finding>of() : room(name), speed(name), damage(name))
+                .flatMap(List::stream).toList();
+    }
+
+    static Finding full(String name) {
+        return Finding.problem(Check.DISK,
+                "the disk of " + name + " is full, and the member refuses writes",
+                MAKE_ROOM + " The member resumes automatically once there is space.");
+    }
+
+    static Finding low(String name, String shortage) {
+        return Finding.warning(Check.DISK, "the disk of " + name + " is nearly full: " + shortage,
+                MAKE_ROOM);
+    }
+
+    static Finding unreadable(String name) {
+        return Finding.warning(Check.DATA, name + " cannot read old entries of its log",
+                "Check the disk. The member keeps running, and sends a snapshot to any follower that needs those entries.");
     }
 
     private List<Finding> room(String name) {
-        if (isFull) {
-            return List.of(Finding.problem(Check.DISK,
-                    "the disk of " + name + " is full, and the member refuses writes",
-                    MAKE_ROOM + " The member resumes automatically once there is space."));
-        }
         return rooms.stream().filter(Room::isLow).map(room -> Finding.warning(Check.DISK,
                 "the disk of " + name + " is nearly full: " + ByteSizes.text(room.usableBytes())
                         + " are free in "
@@ -73,22 +83,16 @@ record DiskFacts(boolean isFull, List<Room> rooms, Duration forcing, Duration sl
     }
 
     private List<Finding> damage(String name) {
-        List<Finding> found = new ArrayList<>();
-        if (failedToRead) {
-            found.add(Finding.warning(Check.DATA, name + " cannot read old entries of its log",
-                    "Check the disk. The member keeps running, and sends a snapshot to any follower that needs those entries."));
-        }
-        if (!setAside.isEmpty()) {
-            found.add(Finding.warning(Check.DATA, name
-                    + " has set aside corrupt or outdated data: "
-                    + setAside.stream().limit(LISTED_MAX).map(Path::toString)
-                            .collect(Collectors.joining(", "))
-                    + (setAside.size() <= LISTED_MAX
-                            ? ""
-                            : " and " + (setAside.size() - LISTED_MAX) + " more"),
-                    "See the member's log for the reason, and check the disk. Once the member votes again and you"
-                            + " have confirmed that no writes are missing, delete *.corrupt, *.damaged and member/snap/set-aside."));
-        }
-        return found;
+        return setAside.isEmpty()
+                ? List.of()
+                : List.of(Finding.warning(Check.DATA, name
+                        + " has set aside corrupt or outdated data: "
+                        + setAside.stream().limit(LISTED_MAX).map(Path::toString)
+                                .collect(Collectors.joining(", "))
+                        + (setAside.size() <= LISTED_MAX
+                                ? ""
+                                : " and " + (setAside.size() - LISTED_MAX) + " more"),
+                        "See the member's log for the reason, and check the disk. Once the member votes again and you"
+                                + " have confirmed that no writes are missing, delete *.corrupt, *.damaged and member/snap/set-aside."));
     }
 }

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.health;
 
+import io.jangada.raftnode.status.internal.MemberProblem.DiskFull;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,30 +11,21 @@ import java.util.List;
  * Everything that a member has observed of itself, at the time {@code now}. Immutable.
  *
  * @param version the version of commands and state that the member knows
- * @param hasTooOldPeer whether the member ignores a running peer because of its release
+ * @param elections the new leaders that the member has seen within {@link QuorumFindings#ELECTIONS_TIME}
  * @param pause the latest long pause of the process within {@link History#MEMORY}; zero if there was none
  */
 record Facts(long id, String name, int version, Duration electionTimeout, Instant now,
-        QuorumFacts quorum, OriginFacts origin,
-        List<PeerFacts> peers, boolean hasTooOldPeer, LagFacts lag, DiskFacts disk,
-        StoreFacts store, StandbyFacts standby,
-        List<TlsFacts> tls,
-        Duration pause, LoadFacts load, RepairFacts repair) {
+        GroupFacts group, int elections, OriginFacts origin, List<PeerFacts> peers, DiskFacts disk,
+        StoreFacts store, StandbyFacts standby, List<TlsFacts> tls, Duration pause,
+        LoadFacts load) {
 
     /** The judgement. It depends on these facts alone. */
     Report judge() {
-        List<Finding> found = new ArrayList<>(quorum.judge(name, id, electionTimeout));
-        found.addAll(repair.judge(name));
+        List<Finding> found = new ArrayList<>(group.judge(this));
+        QuorumFindings.elections(name, elections).ifPresent(found::add);
         found.addAll(origin.judge(name));
         peers.forEach(peer -> found.addAll(peer.judge(name, version)));
-        if (hasTooOldPeer) {
-            found.add(Finding.warning(Check.VERSIONS,
-                    name + " refuses a peer that runs a release older than 0.7.0",
-                    "Upgrade the cluster through 0.7.0, or stop all members and upgrade them together."
-                            + " If this member does not vote, and that peer stays down, restart this member."));
-        }
-        found.addAll(lag.judge(name));
-        found.addAll(disk.judge(name));
+        found.addAll(disk.judge(name, group.isFull(DiskFull::lacksRoom)));
         found.addAll(store.judge(name));
         found.addAll(standby.judge(name));
         tls.forEach(side -> found.addAll(side.judge(name, now)));

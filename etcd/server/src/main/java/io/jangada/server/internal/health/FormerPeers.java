@@ -52,8 +52,8 @@ public final class FormerPeers {
     }
 
     /** The facts of a member whose log has the ID {@code history}. */
-    OriginFacts facts(long history, Map<String, Long> otherHistories) {
-        return new OriginFacts(origin.get().inHistory(history), rivals, otherHistories);
+    OriginFacts facts(long history) {
+        return new OriginFacts(origin.get().inHistory(history), rivals);
     }
 
     private void ask(HostPort address) {

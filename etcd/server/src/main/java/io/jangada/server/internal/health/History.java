@@ -79,7 +79,8 @@ final class History {
     }
 
     int elections(long nowNanos) {
-        electionsNanos.removeIf(nanos -> nowNanos - nanos >= QuorumFacts.ELECTIONS_TIME.toNanos());
+        electionsNanos
+                .removeIf(nanos -> nowNanos - nanos >= QuorumFindings.ELECTIONS_TIME.toNanos());
         return electionsNanos.size();
     }
 

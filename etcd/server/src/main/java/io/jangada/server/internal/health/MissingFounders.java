@@ -3,6 +3,7 @@ package io.jangada.server.internal.health;
 
 import io.jangada.mvcc.ReadView;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.MemberProblem.FoundersMissing;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.apply.Members;
 import io.jangada.server.internal.member.LocalMember;
@@ -38,7 +39,8 @@ public record MissingFounders(List<String> names, String directory) {
     /** The voters that {@code member} waits for now. Reads the store if there are any. Any thread. */
     public static MissingFounders of(LocalMember member) {
         GroupInternals group = GroupInternals.of(member.node());
-        List<Long> ids = member.status().stopped() ? List.of() : group.missingFounders();
+        List<Long> ids = group.facts(FoundersMissing.class)
+                .flatMap(missing -> missing.voters().stream()).toList();
         return ids.isEmpty()
                 ? NONE
                 : new MissingFounders(ids.stream().map(id -> name(member, id)).toList(),

@@ -101,7 +101,7 @@ public record Report(long member, Lineage lineage, List<Finding> findings,
         return new Report(member, Lineage.UNKNOWN, Stream.of(Check.values())
                 .flatMap(check -> level(check).stream().map(level -> new Finding(check.label(),
                         level, Long.toHexString(member) + ": " + check.general(),
-                        check == Check.QUORUM ? QuorumFacts.WAY_OUT : ASK_AS_USER)))
+                        check == Check.QUORUM ? QuorumFindings.WAY_OUT : ASK_AS_USER)))
                 .toList(), List.of());
     }
 

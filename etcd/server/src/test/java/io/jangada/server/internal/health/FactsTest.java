@@ -7,11 +7,11 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
 import io.jangada.raftnode.GroupProblem;
-import io.jangada.raftnode.status.internal.MemberDetails.Problem;
+import io.jangada.raftnode.status.internal.MemberFact;
+import io.jangada.raftnode.status.internal.MemberProblem;
+import io.jangada.raftnode.status.internal.MemberProblem.Loss;
 import io.jangada.server.internal.apply.Fences;
 import io.jangada.server.internal.cluster.Origin;
-import io.jangada.server.internal.health.QuorumFacts.Split;
-import io.jangada.server.internal.health.QuorumFacts.Vote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,54 +45,52 @@ class FactsTest {
         assertThat(found()).isEmpty();
     }
 
-    private void leaderless(int millis, int reached, Split split) {
-        member.quorum = new QuorumFacts(Optional.of(Duration.ofMillis(millis)), 3, reached, 0,
-                Vote.VOTES, split, MissingFounders.NONE);
+    private void has(MemberFact... facts) {
+        member.group = List.of(facts);
+    }
+
+    private void leaderless(int millis, int reached, boolean isUnelectable) {
+        member.leaderless = Optional.of(Duration.ofMillis(millis));
+        has(new MemberProblem.NoLeader(3, reached, isUnelectable, ""));
     }
 
     @Test
     void missingLeaderBecomesAProblemAfterThreeElectionTimeouts() {
-        leaderless(2_999, 1, Split.NONE);
+        leaderless(2_999, 1, false);
         assertThat(found()).containsExactly("warning quorum: m1 has no leader");
-        leaderless(3_000, 1, Split.NONE);
+        leaderless(3_000, 1, false);
         assertThat(found()).containsExactly(
                 "problem quorum: m1 has no leader after waiting 3 s: it can reach only 1 of 3 voters, so it has no majority");
         assertThat(advice()).contains("snapshot save --data-dir").doesNotContain("remove", "empty");
-        leaderless(3_000, 2, Split.NONE);
+        leaderless(3_000, 2, false);
         assertThat(found()).singleElement().asString()
                 .endsWith("although it can reach 2 of 3 voters");
     }
 
     @Test
     void clusterThatCannotHealIsAProblemAtOnce() {
-        leaderless(0, 3, Split.UNELECTABLE);
+        leaderless(0, 3, true);
         assertThat(found()).singleElement().asString().startsWith("problem quorum")
                 .contains("nobody can be elected");
-        member.quorum = new QuorumFacts(Optional.empty(), 1, 1, 0, Vote.VOTES, Split.TWO_GROUPS,
-                MissingFounders.NONE);
+        has(new MemberFact.RivalHeard());
         assertThat(found()).singleElement().asString()
                 .startsWith("problem quorum: there are two groups");
     }
 
     @Test
     void fifthElectionIsAWarning() {
-        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 5, Vote.VOTES, Split.NONE,
-                MissingFounders.NONE);
+        member.elections = 5;
         assertThat(found()).containsExactly(
                 "warning elections: m1 has seen 5 leader changes in 15 minutes");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"LEARNER | warning members: m1 is a learner",
-        "JOINS | warning vote: m1 does not vote until it has caught up",
-        "ASKS | warning vote: m1 does not vote yet: it is waiting for a majority",
-        "LOST_DATA | warning vote: m1 has lost data",
+    @CsvSource(delimiter = '|', value = {"REPAIRABLE | warning vote: m1 has lost data",
         "LACKS_VOLUME | warning vote: m1 has lost data and does not vote: its directories have different markers",
-        "STRAY | problem vote: m1 does not vote: its log may have diverged",
-        "LEFT_BEHIND | problem vote: m1 votes alone, as a single-member cluster"})
-    void memberSaysWhyItDoesNotVote(Vote vote, String begin) {
-        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, vote, Split.NONE,
-                MissingFounders.NONE);
+        "LEFT_BEHIND_WITH_OTHERS | problem vote: m1 does not vote: its log may have diverged",
+        "LEFT_BEHIND_ALONE | problem vote: m1 votes alone, as a single-member cluster"})
+    void memberSaysWhatItsLossIs(Loss loss, String begin) {
+        has(new MemberProblem.LostData(loss, ""));
         assertThat(found()).singleElement().asString().startsWith(begin);
     }
 
@@ -129,7 +127,8 @@ class FactsTest {
 
     @Test
     void peerOfAnotherHistoryIsASplitBrain() {
-        member.origin = new OriginFacts(Origin.PLAIN.inHistory(0xa), Map.of(), Map.of("m2", 0xbL));
+        member.origin = new OriginFacts(Origin.PLAIN.inHistory(0xa), Map.of());
+        has(new MemberProblem.OtherHistory(Map.of(2L, 0xbL), ""));
 
         assertThat(found()).containsExactly(
                 "problem origin: split brain: two origins under one cluster ID: the cluster of m1 was begun empty"
@@ -152,28 +151,30 @@ class FactsTest {
 
     @Test
     void refusedPeerIsAWarning() {
-        member.hasTooOldPeer = true;
+        has(new MemberProblem.OlderPeers(""));
         assertThat(found()).containsExactly(
                 "warning versions: m1 refuses a peer that runs a release older than 0.7.0");
     }
 
     @Test
     void lagIsInEntriesOrInTime() {
-        member.lag = new LagFacts(5_001, Duration.ZERO, false, Map.of("m3", 6_000L));
+        has(new MemberFact.Unapplied(5_001), new MemberFact.FollowerLags(3, 6_000));
         assertThat(found()).containsExactly("warning lag: m1 is 5001 entries behind",
                 "warning lag: m3 is 6000 entries behind");
-        member.lag = new LagFacts(1, Duration.ofSeconds(5), false, Map.of());
+        has(new MemberFact.Unapplied(1));
+        member.stalled = Duration.ofSeconds(5);
         assertThat(found()).containsExactly(
                 "warning lag: m1 has applied nothing for 5 s, and is 1 entry behind");
-        member.lag = new LagFacts(1, Duration.ZERO, true, Map.of());
+        has(new MemberFact.Unapplied(1), new MemberProblem.DiskFull(false, true, ""));
         assertThat(found()).singleElement().asString().startsWith("problem lag");
     }
 
     private void room(boolean isFull, long usableMegabytes, long totalMegabytes) {
-        member.disk = new DiskFacts(isFull,
+        has(new MemberProblem.DiskFull(isFull, false, ""));
+        member.disk = new DiskFacts(
                 List.of(new DiskFacts.Room(Path.of("d"), usableMegabytes * 1_000_000,
                         totalMegabytes * 1_000_000)),
-                Duration.ZERO, Duration.ZERO, false, List.of());
+                Duration.ZERO, Duration.ZERO, List.of());
     }
 
     @Test
@@ -195,38 +196,86 @@ class FactsTest {
     @Test
     void slowForceIsAWarningAndAHangingOneAProblem() {
         Duration slow = Duration.ofMillis(700);
-        member.disk = new DiskFacts(false, List.of(), slow, slow, false, List.of());
+        member.disk = new DiskFacts(List.of(), slow, slow, List.of());
         assertThat(found()).singleElement().asString().startsWith("warning fsync")
                 .contains("700 ms");
-        member.disk = new DiskFacts(false, List.of(), Duration.ofSeconds(5), slow, false,
-                List.of());
+        member.disk = new DiskFacts(List.of(), Duration.ofSeconds(5), slow, List.of());
         assertThat(found()).singleElement().asString()
                 .startsWith("problem fsync: the disk of m1 hangs");
     }
 
     @Test
     void memberWithALossPointsToAMissingVolume() {
-        member.quorum = new QuorumFacts(Optional.empty(), 3, 3, 0, Vote.LOST_DATA, Split.NONE,
-                MissingFounders.NONE);
+        has(new MemberProblem.LostData(Loss.REPAIRABLE, ""));
 
         assertThat(advice()).contains("elect no leader, a volume may be missing");
     }
 
     @Test
     void bothSidesNameWhatKeepsARepairWaiting() {
-        member.repair = new RepairFacts(true,
-                List.of(new Problem(GroupProblem.LOST_DATA, "lost"),
-                        new Problem(GroupProblem.DISK_LOW, "no room")));
-        assertThat(found()).containsExactly("warning vote: m1 is not repaired yet: no room");
+        has(new MemberProblem.LostData(Loss.REPAIRABLE, "lost"),
+                new MemberProblem.DiskLow("no room"),
+                new MemberProblem.RepairWaits(GroupProblem.NO_PROGRESS, "no snapshot"));
+        assertThat(found()).endsWith("warning vote: m1 is not repaired yet: no room",
+                "warning vote: m1 is not repaired yet: no snapshot");
 
-        member.repair = new RepairFacts(false,
-                List.of(new Problem(GroupProblem.SAVE_FAILED, "no room")));
+        has(new MemberProblem.SaveFailed(true, "no room", "the library's advice"));
         assertThat(found()).containsExactly("warning lag: m1 cannot write a snapshot: no room");
     }
 
     @Test
+    void failedSaveIsAWarningWithoutTheAdviceOfTheLibrary() {
+        has(new MemberProblem.SaveFailed(false, "I/O error", "call RaftNode.takeSnapshot"));
+        assertThat(found()).containsExactly(
+                "warning lag: m1 cannot save its database, so its log grows: I/O error");
+        assertThat(advice()).startsWith("Check the disk");
+    }
+
+    @Test
+    void stuckFollowerNamesItsLeader() {
+        has(new MemberProblem.NoProgress(2, 17, ""));
+        assertThat(found()).containsExactly(
+                "warning lag: m1 hears its leader m2, but is stuck at commit index 17");
+    }
+
+    @Test
+    void snapshotThatDoesNotFitIsAWarning() {
+        has(new MemberProblem.DiskLow("no room"));
+        assertThat(found()).containsExactly("warning disk: the disk of m1 is nearly full: no room");
+    }
+
+    @Test
+    void memberWithoutALossSaysWhyItDoesNotVote() {
+        has(new MemberFact.NoVote(true), new MemberProblem.LossDisputed(""));
+        assertThat(found()).singleElement().asString()
+                .startsWith("warning vote: m1 does not vote yet: it is waiting for a majority");
+        has(new MemberFact.NoVote(false));
+        assertThat(found())
+                .containsExactly("warning vote: m1 does not vote until it has caught up");
+        member.isLearner = true;
+        assertThat(found()).singleElement().asString()
+                .startsWith("warning members: m1 is a learner");
+    }
+
+    @Test
+    void memberWithoutAStateLacksALeaderOnlyIfItKnowsNone() {
+        has(new MemberProblem.NoState(""));
+        assertThat(found()).isEmpty();
+        member.leaderless = Optional.of(Duration.ofSeconds(3));
+        assertThat(found()).containsExactly("problem quorum: m1 has no leader after waiting 3 s");
+    }
+
+    @Test
+    void busyMemberHasNoFinding() {
+        has(new MemberProblem.ApplyWaits(false, ""), new MemberFact.Unapplied(1),
+                new MemberProblem.DiskHangs(""));
+        assertThat(found()).isEmpty();
+    }
+
+    @Test
     void damageAndPausesAreWarnings() {
-        member.disk = new DiskFacts(false, List.of(), Duration.ZERO, Duration.ZERO, true,
+        has(new MemberFact.ReadFailed(Duration.ofMinutes(9)), new MemberProblem.LogUnreadable(""));
+        member.disk = new DiskFacts(List.of(), Duration.ZERO, Duration.ZERO,
                 List.of(Path.of("db.corrupt"), Path.of("1.wal.damaged")));
         member.pause = Duration.ofSeconds(3);
         assertThat(found()).containsExactly("warning data: m1 cannot read old entries of its log",

@@ -12,7 +12,6 @@ import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.server.internal.cluster.Origin;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +45,7 @@ class FormerPeersTest {
     private List<Finding> findingsWith(CompletableFuture<Reply> next) {
         reply = next;
         loops.runFor(FormerPeers.INTERVAL.multipliedBy(2));
-        return peers.facts(0, Map.of()).judge("m1");
+        return peers.facts(0).judge("m1");
     }
 
     @Test

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
 import io.jangada.raftnode.RaftHost;
+import io.jangada.raftnode.status.internal.MemberFact;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.server.internal.cluster.Origin;
-import io.jangada.server.internal.health.QuorumFacts.Split;
-import io.jangada.server.internal.health.QuorumFacts.Vote;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Load;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ class HealthReportTest {
     private static Report troubled() {
         Observed member = new Observed();
         member.peers = List.of(new PeerFacts("m2", "refused by 10.0.0.2", 3));
-        member.origin = new OriginFacts(Origin.PLAIN.forced(5).inHistory(-7), Map.of(), Map.of());
+        member.origin = new OriginFacts(Origin.PLAIN.forced(5).inHistory(-7), Map.of());
         member.standby = new StandbyFacts(-7, Optional.of(Duration.ZERO), false);
         member.tls = List.of(new TlsFacts("clients",
                 List.of(Observed.own("CN=a", -1), Observed.authority("CN=a", 1)), ""));
@@ -67,18 +67,20 @@ class HealthReportTest {
         String name = "\u0001".repeat(10_000);
         Observed member = new Observed();
         member.name = name;
-        member.quorum = new QuorumFacts(Optional.of(Duration.ofDays(1)), 99, 99, 99, Vote.LOST_DATA,
-                Split.NONE,
-                MissingFounders.NONE);
+        member.leaderless = Optional.of(Duration.ofDays(1));
+        member.elections = 99;
         member.peers = Collections.nCopies(99, new PeerFacts(name, name, 1));
         member.origin = new OriginFacts(Origin.PLAIN.forced(5), IntStream.range(0, 99).boxed()
-                .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)), Map.of());
-        member.lag = new LagFacts(0, Duration.ZERO, true,
-                IntStream.range(0, 99).boxed()
-                        .collect(Collectors.toMap(i -> name + i, _ -> 9_999L)));
-        member.disk = new DiskFacts(false,
-                Collections.nCopies(2, new DiskFacts.Room(Path.of("d"), 0, 1)),
-                Duration.ofDays(1), Duration.ZERO, true, List.of(Path.of("f")));
+                .collect(Collectors.toMap(i -> name + i, _ -> Origin.PLAIN)));
+        List<MemberFact> group = new ArrayList<>(
+                List.of(new MemberProblem.NoLeader(99, 99, false, ""),
+                        new MemberProblem.LostData(MemberProblem.Loss.REPAIRABLE, ""),
+                        new MemberProblem.DiskFull(false, true, ""),
+                        new MemberFact.ReadFailed(Duration.ZERO)));
+        IntStream.range(0, 99).forEach(i -> group.add(new MemberFact.FollowerLags(1, 9_999 + i)));
+        member.group = group;
+        member.disk = new DiskFacts(Collections.nCopies(2, new DiskFacts.Room(Path.of("d"), 0, 1)),
+                Duration.ofDays(1), Duration.ZERO, List.of(Path.of("f")));
         member.store = new StoreFacts(1, 1,
                 Collections.nCopies(99, Observed.alarm(AlarmType.NOSPACE, 1)), Map.of(1L, name));
         List<KnownCertificate> certificates = new ArrayList<>(

@@ -76,7 +76,7 @@ class HistoryTest {
     void electionsAreForgotten() {
         history.elected(0);
         history.elected(1);
-        assertThat(history.elections(QuorumFacts.ELECTIONS_TIME.toNanos() - 1)).isEqualTo(2);
-        assertThat(history.elections(QuorumFacts.ELECTIONS_TIME.toNanos())).isOne();
+        assertThat(history.elections(QuorumFindings.ELECTIONS_TIME.toNanos() - 1)).isEqualTo(2);
+        assertThat(history.elections(QuorumFindings.ELECTIONS_TIME.toNanos())).isOne();
     }
 }

@@ -4,9 +4,8 @@ package io.jangada.server.internal.health;
 import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.network.tls.KnownCertificate;
+import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.server.internal.cluster.Origin;
-import io.jangada.server.internal.health.QuorumFacts.Split;
-import io.jangada.server.internal.health.QuorumFacts.Vote;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,15 +19,16 @@ final class Observed {
     static final Map<Long, String> NAMES = Map.of(1L, "m1", 2L, "m2", 3L, "m3");
 
     String name = "m1";
-    QuorumFacts quorum = new QuorumFacts(Optional.empty(), 3, 3, 4, Vote.VOTES, Split.NONE,
-            MissingFounders.NONE);
-    OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of(), Map.of());
+    List<MemberFact> group = List.of(new MemberFact.Unapplied(5_000),
+            new MemberFact.FollowerLags(2, 5_000),
+            new MemberFact.ReadFailed(Duration.ofMinutes(10)));
+    Optional<Duration> leaderless = Optional.empty();
+    Duration stalled = Duration.ofMillis(4_999);
+    boolean isLearner;
+    int elections = 4;
+    OriginFacts origin = new OriginFacts(Origin.PLAIN, Map.of());
     List<PeerFacts> peers = List.of(new PeerFacts("m2", "", 3), new PeerFacts("m3", "", 0));
-    boolean hasTooOldPeer;
-    LagFacts lag = new LagFacts(5_000, Duration.ofMillis(4_999), false, Map.of("m2", 5_000L));
-    RepairFacts repair = RepairFacts.NONE;
-    DiskFacts disk = new DiskFacts(false, List.of(), Duration.ZERO, Duration.ZERO, false,
-            List.of());
+    DiskFacts disk = new DiskFacts(List.of(), Duration.ZERO, Duration.ZERO, List.of());
     StoreFacts store = new StoreFacts(79, 100, List.of(), NAMES);
     List<TlsFacts> tls = List.of();
     StandbyFacts standby = StandbyFacts.NONE;
@@ -36,8 +36,9 @@ final class Observed {
     LoadFacts load = new LoadFacts(List.of(), List.of(), false, Optional.empty());
 
     Facts facts() {
-        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW, quorum, origin, peers,
-                hasTooOldPeer, lag, disk, store, standby, tls, pause, load, repair);
+        return new Facts(1, name, 3, Duration.ofSeconds(1), NOW,
+                new GroupFacts(group, leaderless, stalled, isLearner, MissingFounders.NONE),
+                elections, origin, peers, disk, store, standby, tls, pause, load);
     }
 
     static KnownCertificate own(String issuer, int daysLeft) {

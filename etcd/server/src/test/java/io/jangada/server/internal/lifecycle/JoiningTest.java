@@ -21,7 +21,7 @@ import io.jangada.harness.FreePorts;
 import io.jangada.harness.Polling;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpRuntime;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.OneMember;
 import io.jangada.server.RebuildNeededException;
@@ -88,8 +88,8 @@ class JoiningTest {
     }
 
     private static boolean hasAnswerOf(EtcdServer member, EtcdServer peer) {
-        return GroupInternals.of(OneMember.inside(member).node())
-                .hasAnswerOf(OneMember.inside(peer).memberId());
+        return TestHooks.hasAnswerOf(OneMember.inside(member).node(),
+                OneMember.inside(peer).memberId());
     }
 
     private static ServerConfig joining(ServerConfig.Builder config, String cluster)

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** Implements the interfaces that report a group's status. Not API: the client builds them from its messages. */
+/** A group's status. Not API: the client builds it from its messages, and the server words its facts. */
 @NullMarked
 package io.jangada.raftnode.status.internal;
 

@@ -3,6 +3,7 @@ package io.jangada.simulation.internal.operator;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.simulation.internal.check.LogSpace;
 import io.jangada.simulation.internal.hosts.SimCluster;
 import io.jangada.simulation.internal.kit.BrokenPromise;
@@ -62,7 +63,9 @@ record OperatorChecks(OperatedCluster cluster) {
     /* A host that has lost its disk may need each other member to learn that a group is new. */
     private boolean isHealthy(OperatedHost host, OperatedGroup group) {
         return host.works() && host.node(group)
-                .filter(node -> !host.wasWiped() || !GroupInternals.of(node).hasLostData()
+                .filter(node -> !host.wasWiped()
+                        || GroupInternals.of(node).facts(MemberProblem.LostData.class).findAny()
+                                .isEmpty()
                         || group.hosts.stream().allMatch(id -> cluster.host(id).works()))
                 .isPresent();
     }

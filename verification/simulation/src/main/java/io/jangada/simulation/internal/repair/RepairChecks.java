@@ -5,6 +5,7 @@ import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RecoveryPlan;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
+import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.simulation.internal.hosts.SimMember;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Testbed;
@@ -127,7 +128,8 @@ record RepairChecks(RepairCluster cluster) {
         for (RepairHost host : cluster.hosts(group)) {
             if (group.founders.contains(host.id) && !host.isDamaged()) {
                 host.member(group).map(member -> GroupInternals.of(member.node()))
-                        .filter(node -> node.missingFounders().stream()
+                        .filter(node -> node.facts(MemberProblem.FoundersMissing.class)
+                                .flatMap(missing -> missing.voters().stream())
                                 .anyMatch(id -> !cluster.host(id).isHealthy()))
                         .ifPresent(GroupInternals::waiveMissingFounders);
             }

@@ -2,7 +2,7 @@
 package io.jangada.simulation.internal.world;
 
 import io.jangada.raft.storage.CompactedException;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.LogLimits;
@@ -20,7 +20,7 @@ final class HeldEntries {
 
     /** Call this between two tasks of the member. */
     static void check(ServerProcess member, LogLimits limits) {
-        GroupStorage storage = (GroupStorage) GroupInternals.of(member.node()).storage();
+        GroupStorage storage = (GroupStorage) TestHooks.storage(member.node());
         long max = limits.memoryBytes();
         if (storage.bytes() > max) {
             check(member, "committed entries", committedBytes(storage), max);

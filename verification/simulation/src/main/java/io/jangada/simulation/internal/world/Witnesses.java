@@ -5,7 +5,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.files.HostFile;
-import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.simulation.internal.kit.MemberFiles;
 import io.jangada.wal.SlotFile;
@@ -37,7 +37,7 @@ public final class Witnesses {
         List<Long> voters = status.confState().voters();
         return status.votes() && status.applied() >= index && voters.contains(status.memberId())
                 && voters.stream().filter(voter -> voter != status.memberId())
-                        .allMatch(GroupInternals.of(node)::hasAnswerOf);
+                        .allMatch(voter -> TestHooks.hasAnswerOf(node, voter));
     }
 
     /** Whether the disk of {@code seat} itself tells of a loss, so that it needs no witness. */
