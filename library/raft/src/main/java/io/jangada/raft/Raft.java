@@ -1,5 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft;
+
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryId;
@@ -80,11 +81,12 @@ final class Raft {
         membership.start(initial.confState());
         HardState saved = initial.hardState();
         if (!saved.isEmpty()) {
-            Invariant.check(log.committed() <= saved.commit() && saved.commit() <= log.lastIndex(),
+            // A commit index alone need not be durable, but an applied entry is committed.
+            long commit = Math.max(saved.commit(), config.appliedIndex());
+            Invariant.check(log.committed() <= commit && saved.commit() <= log.lastIndex(),
                     "the saved commit index %s is outside the log, which ends at index %s",
                     saved.commit(), log.lastIndex());
-            // A commit index alone need not be durable, but an applied entry is committed.
-            log.commitTo(Math.max(saved.commit(), config.appliedIndex()));
+            log.commitTo(commit);
             term = saved.term();
             vote = saved.vote();
         }

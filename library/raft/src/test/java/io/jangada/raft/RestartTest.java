@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.model.HardState;
 import io.jangada.raft.model.InvariantViolation;
+import io.jangada.raft.model.Snapshot;
 import io.jangada.raft.storage.MemoryStorage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,16 @@ final class RestartTest {
         assertThat(ready.committedEntries()).isEmpty();
         assertThat(ready.hardState()).as("a snapshot at index 2 needs this commit index")
                 .isEqualTo(new HardState(1, 1, 2));
+    }
+
+    @Test
+    void logMayBeCompactedBeyondTheSavedCommitIndex() throws Exception {
+        storage.applySnapshot(new Snapshot(new EntryId(1, 2), TestNode.voters(1, 2, 3), Bytes.EMPTY));
+        storage.setHardState(new HardState(1, 1, 1));
+
+        var core = new RawNode(TestNode.plain(2, storage).appliedIndex(2).build());
+
+        assertThat(core.basicStatus().hardState()).isEqualTo(new HardState(1, 1, 2));
     }
 
     @Test
