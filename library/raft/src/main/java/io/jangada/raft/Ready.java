@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * call {@code mark} and {@code append}. If {@link #mustSync} is true, call {@code force}.
  * <li>Give the snapshot, and then the entries, to the core's storage. The core reads the hard state
  * there only when it starts.
- * <li>Send the {@link #messages}. A leader may send before it has saved (Raft thesis 10.2.1).
+ * <li>Send the {@link #messages}. A leader's {@code AppendRequest}s may leave before the first step (Raft thesis 10.2.1).
  * <li>Load the snapshot into the state machine, and apply the {@link #committedEntries}.
  * <li>Serve the {@link #readStates} whose index is applied, and keep the others for later.
  * <li>Call {@code advance}.
