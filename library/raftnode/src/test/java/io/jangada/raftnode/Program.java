@@ -129,7 +129,7 @@ final class Program {
         return node(id).details().problems().get(0).explanation();
     }
 
-    private record Lines(List<String> lines) implements MemoryState<Integer> {
+    record Lines(List<String> lines) implements MemoryState<Integer> {
         @Override
         public Integer apply(Bytes command) {
             lines.add(command.toUtf8());

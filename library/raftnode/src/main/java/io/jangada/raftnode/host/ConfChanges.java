@@ -28,14 +28,10 @@ record ConfChanges(Group group, Inbox inbox, EntryApplier<?> applier, GroupPeers
         ConfChange plain = ConfChangeEntries.plain(committed.change());
         repair.bindings().apply(committed.id(), plain);
         // The group follows within the core's run. Otherwise the core could send messages by the new membership before the group has it.
-        var _ = group.node().applyConfChange(committed.change()).whenComplete((next, failure) -> {
-            if (failure == null) {
-                follow(index, next, plain.context(), peers.isNews(index));
-                repair.changed(committed.id(), plain);
-                applier.inForce(committed, next);
-            } else {
-                inbox.fail(failure);
-            }
+        inbox.whenAnswered(group.node().applyConfChange(committed.change()), next -> {
+            follow(index, next, plain.context(), peers.isNews(index));
+            repair.changed(committed.id(), plain);
+            applier.inForce(committed, next);
         });
     }
 

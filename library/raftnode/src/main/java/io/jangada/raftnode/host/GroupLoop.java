@@ -1,12 +1,15 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.host;
 
+import io.jangada.raft.node.NodeStoppedException;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.FailureGuard;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +95,17 @@ public final class GroupLoop implements Inbox {
     @Override
     public void schedule(Runnable task, long delayNanos) {
         nodeLoop.schedule(() -> guard.runUnlessStopped(task), delayNanos);
+    }
+
+    @Override
+    public <T> void whenAnswered(CompletableFuture<T> answer, Consumer<T> then) {
+        var _ = answer.whenComplete((value, failure) -> {
+            if (failure == null) {
+                guard.run(() -> then.accept(value));
+            } else if (!(failure instanceof NodeStoppedException)) { // That stop has its own cause.
+                fail(failure);
+            }
+        });
     }
 
     @Override

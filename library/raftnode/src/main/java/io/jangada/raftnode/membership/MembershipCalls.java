@@ -219,7 +219,7 @@ public final class MembershipCalls implements GroupPart {
     public void advance() {
         dropEnded();
         if (!open.isEmpty()) {
-            var _ = group.node().fullStatus().thenAccept(this::check);
+            inbox.whenAnswered(group.node().fullStatus(), this::check);
         }
     }
 

@@ -241,7 +241,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
 
     /* The core must first learn what is applied and acknowledged: the log keeps each entry that the core may still ask for. */
     private void afterCore(Runnable task) {
-        var _ = group.node().fullStatus().thenRun(() -> inbox.post(task));
+        inbox.whenAnswered(group.node().fullStatus(), _ -> inbox.post(task));
     }
 
     /** Removes the entries that no member needs, and the snapshots from which the log then no longer continues. */
