@@ -33,7 +33,8 @@ final class RestartTest {
 
     @Test
     void logMayBeCompactedBeyondTheSavedCommitIndex() throws Exception {
-        storage.applySnapshot(new Snapshot(new EntryId(1, 2), TestNode.voters(1, 2, 3), Bytes.EMPTY));
+        storage.applySnapshot(
+                new Snapshot(new EntryId(1, 2), TestNode.voters(1, 2, 3), Bytes.EMPTY));
         storage.setHardState(new HardState(1, 1, 1));
 
         var core = new RawNode(TestNode.plain(2, storage).appliedIndex(2).build());

@@ -26,10 +26,10 @@ import java.util.List;
  * <ol>
  * <li><b>Request.</b> {@link #enqueue} gives the core this member's proposals.
  * <li><b>Receiving.</b> {@link #enqueue} also gives it the peers' messages.
- * <li><b>Sending.</b> {@link #handle} takes the core's {@link Ready}, sends its messages, and saves its entries. {@link #release} sends the
- * responses that have waited for the disk.
- * <li><b>Applying.</b> {@link #handle} gives the committed entries to the apply loop, which answers the proposers. {@link #applied} tells the
- * core, and the {@link Compaction}.
+ * <li><b>Sending.</b> The core's {@link Node} calls {@link #handle} with each {@link Ready}. The {@link Outbox} sends its messages and
+ * snapshots, and the {@link GroupLog} saves its entries. {@link #release} sends the responses that have waited for the disk.
+ * <li><b>Applying.</b> {@link LazyApplies} queues the committed entries for the {@code EntryApplier}, which applies them on the apply loop, and
+ * answers the proposers. {@link #applied} then tells the core, and the {@link Compaction}.
  * </ol>
  *
  * <p>The {@link GroupLoop} brings the events here, and the ticks to the {@link GroupParts}. Belongs to the node loop.

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.Snapshot;
-import io.jangada.raft.storage.SnapshotSource;
 import io.jangada.raft.storage.SnapshotTemporarilyUnavailableException;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.apply.EntryApplier;
@@ -38,7 +37,7 @@ import java.util.function.LongSupplier;
  * <p>A state machine with its own storage makes that durable, and writes a file only for a follower. For any other state machine, the file
  * is the durable state. Belongs to the node loop, unless a method names another thread.
  */
-public final class Compaction implements GroupPart, SnapshotSource {
+public final class Compaction implements GroupPart {
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Group group;
@@ -100,7 +99,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
             return;
         }
         countedFrom = index;
-        if (!snapshots.areSaves()) {
+        if (!snapshots.isDirectoryState()) {
             maybeBegin();
         } else if (!isBusy) {
             timing.dueIn(0);
@@ -136,7 +135,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
     }
 
     private void serveRequests() {
-        if (snapshots.areKept() || applier.index() == 0) {
+        if (snapshots.keepsData() || applier.index() == 0) {
             waiting.forEach(result -> result.completeExceptionally(
                     refusal("the member has lost data; wait until a leader has repaired it")));
             waiting.clear();
@@ -151,7 +150,6 @@ public final class Compaction implements GroupPart, SnapshotSource {
     }
 
     /** The snapshot that the core sends to a follower. If there is none yet, the core asks again after that follower's next response. */
-    @Override
     public Snapshot snapshot() throws SnapshotTemporarilyUnavailableException {
         Optional<Snapshot> offer = snapshots.offer(isWriting);
         if (offer.isEmpty()) {
@@ -177,7 +175,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
 
     /** Returns false, and does nothing, while a snapshot is in progress, or the member waits for a repair. */
     private boolean maybeBegin() {
-        if (snapshots.areKept()) {
+        if (snapshots.keepsData()) {
             timing.clear();
             return false;
         }
@@ -212,7 +210,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
         snapshots.made(made);
         isWriting = false;
         hasFileFailed = false;
-        if (!snapshots.areCopies()) {
+        if (!snapshots.hasOwnStorage()) {
             durable(made.at(), isForPeer);
         }
     }
@@ -247,14 +245,14 @@ public final class Compaction implements GroupPart, SnapshotSource {
     /** Removes the entries that no member needs, and the snapshots from which the log then no longer continues. */
     private void compact() {
         Optional<SnapshotMark> mark = retention.nextMark();
-        if (mark.isPresent() && !snapshots.areKept() && log.maybeCompactTo(mark.get())) {
+        if (mark.isPresent() && !snapshots.keepsData() && log.maybeCompactTo(mark.get())) {
             snapshots.dropBefore(group.status().firstIndex());
         }
     }
 
     /** Called by the job if it could not write its file. */
     void notWritten(Exception failure) {
-        if (!snapshots.areCopies()) {
+        if (!snapshots.hasOwnStorage()) {
             notSaved(failure, true);
             return;
         }
@@ -268,7 +266,7 @@ public final class Compaction implements GroupPart, SnapshotSource {
     void notSaved(Exception failure, boolean isForPeer) {
         isWriting &= !isForPeer; // Otherwise an earlier job may still write its file.
         failures.stateFailed(failure);
-        if (snapshots.areSaves()) {
+        if (snapshots.isDirectoryState()) {
             timing.dueIn(RETRY_NANOS);
         }
         failed(failure);

@@ -128,17 +128,17 @@ public final class Snapshots implements GroupPart {
     }
 
     /** Whether the state machine has its own storage, so that a snapshot file only copies it for another member. */
-    boolean areCopies() {
+    boolean hasOwnStorage() {
         return isPersistent;
     }
 
     /** Whether the state is a {@code DirectoryState}, which applies nothing while it saves. */
-    boolean areSaves() {
+    boolean isDirectoryState() {
         return saves != null;
     }
 
     /** See {@link Repair#keepsData}. */
-    boolean areKept() {
+    boolean keepsData() {
         return repair.keepsData();
     }
 
@@ -189,7 +189,7 @@ public final class Snapshots implements GroupPart {
     }
 
     private void deleteBefore(long index) {
-        if (!store.hasBefore(group.id(), index) || areKept()) {
+        if (!store.hasBefore(group.id(), index) || keepsData()) {
             return;
         }
         fileWork.execute(() -> {

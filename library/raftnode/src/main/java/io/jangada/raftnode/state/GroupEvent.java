@@ -52,7 +52,7 @@ public sealed interface GroupEvent {
      */
     record Call(Runnable begin, Runnable refuse) implements GroupEvent, Quiet {}
 
-    /** A request for the group's status, which a stopped group answers too. */
+    /** A request to see or observe the group's status, which a stopped group answers too. */
     record Inspect(Runnable answer) implements GroupEvent, EvenIfStopped {}
 
     /** A peer's Raft message that has passed all checks. */
