@@ -88,7 +88,8 @@ class CrashContractTest {
         group.catchUp();
         assertThat(receiver.disk.afterCrash().list(MARKS)).isEmpty();
         assertThat(SetAside.in(receiver.disk, Path.of("/member/snap")).list())
-                .hasSize(hasMark ? 0 : 1);
+                .extracting(SetAside.Folder::reason)
+                .containsExactly(hasMark ? "replaced" : "repair");
     }
 
     @Tag("thorough")

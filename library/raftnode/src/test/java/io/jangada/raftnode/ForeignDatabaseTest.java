@@ -116,6 +116,58 @@ class ForeignDatabaseTest {
     }
 
     @Test
+    void crashAtAnyStepOfALeadersSnapshotCostsNoOtherDatabase() throws IOException {
+        members = new long[]{1, 2, 3};
+        int copyCount = 0;
+        boolean hasCrashed = true;
+        for (int step = 1; hasCrashed; step++) {
+            wipe();
+            Journal ofTrial = run("trial");
+            fallBehind();
+            MemoryDisk disk = hosts.cluster.disk(1);
+            disk.crashAt(disk.operations() + step);
+            hosts.cluster.hub.heal();
+            hosts.pause();
+            hasCrashed = disk.isCrashed();
+
+            try {
+                startWithoutPeers(ofTrial);
+            } catch (IOException refused) {
+                assertThat(refused).hasMessageContaining("different histories");
+            }
+
+            hosts.cluster.hub.heal();
+            if (!ofTrial.lines().equals(List.of("trial"))) {
+                assertThat(copiedLines()).as("step %d", step).containsExactly("trial");
+                copyCount++;
+            }
+        }
+        assertThat(copyCount).isPositive();
+    }
+
+    @Test
+    void recoveryReplacesOnlyTheSurvivorsOwnDatabase() throws IOException {
+        members = new long[]{1, 2, 3};
+        Journal ofTrial = run("trial");
+        Journal own = catchUpBySnapshot();
+        List<String> lines = own.lines();
+        hosts.crash(2);
+        hosts.crash(3);
+        hosts.pause();
+        RecoveryPlan plan = hosts.cluster.result(hosts.node(1, 1).planRecovery());
+        hosts.stop(1, 1);
+        hosts.host(1).recover(plan);
+
+        assertRefuses(ofTrial, "belongs to another history");
+
+        assertThat(ofTrial.lines()).containsExactly("trial");
+        start(own);
+        hosts.awaitVote(1, 1);
+        assertThat(own.lines()).isEqualTo(lines);
+        assertThat(setAside()).isEmpty();
+    }
+
+    @Test
     void initialStateDoesNotReplaceADatabaseWithCommands() throws IOException {
         wipe();
         Journal own = run("true");
@@ -237,6 +289,14 @@ class ForeignDatabaseTest {
 
     /** Starts the group anew, lets the first member fall behind and restore the leader's snapshot, and returns its database. */
     private Journal catchUpBySnapshot() throws IOException {
+        fallBehind();
+        hosts.cluster.hub.heal();
+        hosts.pause();
+        assertThat(hosts.journal(1, 1).restoreCount()).isEqualTo(1);
+        return hosts.journal(1, 1);
+    }
+
+    private void fallBehind() throws IOException {
         wipe();
         for (long id : members) {
             hosts.start(id, config(1, NEW, members), new Journal().keepState());
@@ -248,10 +308,6 @@ class ForeignDatabaseTest {
         for (int line = 0; line < 12; line++) {
             hosts.write(2, 1, "missed");
         }
-        hosts.cluster.hub.heal();
-        hosts.pause();
-        assertThat(hosts.journal(1, 1).restoreCount()).isEqualTo(1);
-        return hosts.journal(1, 1);
     }
 
     private void startWithoutPeers(Journal database) throws IOException {
@@ -264,6 +320,22 @@ class ForeignDatabaseTest {
 
     private List<SetAside.Folder> setAside() throws IOException {
         return SetAside.in(hosts.cluster.disk(1), Path.of("/member/snap")).list();
+    }
+
+    /** Reads the only folder as the manual says: a host opens a copy of it, and joins with an empty state machine. */
+    private List<String> copiedLines() throws IOException {
+        assertThat(setAside()).extracting(SetAside.Folder::reason).containsExactly("replaced");
+        Path folder = setAside().getFirst().path();
+        Hosts reader = new Hosts(1);
+        reader.crash(1);
+        reader.cluster.hostOptions = _ -> RaftHost.builder(7, 1, folder);
+        MemoryDisk disk = hosts.cluster.disk(1);
+        for (String name : disk.list(folder.resolve("snap"))) {
+            reader.cluster.disk(1).putBack(folder.resolve("snap").resolve(name), disk);
+        }
+        reader.open(1);
+        reader.start(1, config(1, GroupStart.JOIN, members), new Journal().keepState());
+        return reader.journal(1, 1).lines();
     }
 
     private void start(Journal database) throws IOException {

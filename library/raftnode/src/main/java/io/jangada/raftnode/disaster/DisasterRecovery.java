@@ -30,8 +30,11 @@ import java.util.random.RandomGenerator;
  * snapshot.
  *
  * <p>The caller holds the group's lock, and the group does not run. The methods block.
+ *
+ * @param marksState see {@link StartCheck}
  */
-public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stored) {
+public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGroup stored,
+        boolean marksState) {
 
     private static final Logger LOGGER = System.getLogger(DisasterRecovery.class.getName());
 
@@ -78,27 +81,31 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
                 + " host. Start the group. If the group still has no majority, create a new recovery plan");
     }
 
-    /** On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash. */
-    public void maybeFinish(GroupConfig config, StateMachine<?> machine) throws IOException {
+    /**
+     * On a survivor, turns the state after the old log into the first snapshot of the new generation. A start repeats this after a crash.
+     * Returns whether this call has written that snapshot from {@code machine}.
+     */
+    public boolean maybeFinish(GroupConfig config, StateMachine<?> machine) throws IOException {
         EntryId end = new EntryId(stored.mark().id().term(), stored.lastIndex());
         if (!Generations.supersedes(stored.hardState().term(), end)
                 || stored.hardState().vote() != data.memberId()) {
-            return;
+            return false;
         }
         long group = stored.group();
         long term = stored.hardState().term();
         SnapshotMark first = data.markAlone(term,
                 Generations.stateStart(Generations.of(term)).index());
         SnapshotStore snapshots = data.snapshots().store();
-        if (!snapshots.hasAfter(group, first.index() - 1)
-                || snapshots.newest(group).filter(file -> file.id().equals(first.id()))
-                        .isEmpty()) {
+        boolean lacksSnapshot = !snapshots.hasAfter(group, first.index() - 1)
+                || snapshots.newest(group).filter(file -> file.id().equals(first.id())).isEmpty();
+        if (lacksSnapshot) {
             writeState(config, machine, first);
         }
         data.snapshots().restoreMarks(group).setFirst(); // The state machine still has its position in the old generation.
         data.members().destroyed(group);
         data.ledger().forget(group);
         data.writeNow(group, true, first, new HardState(term, 0, first.index()));
+        return lacksSnapshot;
     }
 
     private void writeState(GroupConfig config, StateMachine<?> machine, SnapshotMark first)
@@ -108,7 +115,8 @@ public record DisasterRecovery(GroupData data, RandomGenerator random, StoredGro
         // This calls isPersistent, which a state machine may expect first.
         WorkingState<?> working = data.snapshots().maybeAttach(stored, guarded, random);
         GroupLoader.Loaded loaded = GroupLoader.stopped(config,
-                new StartCheck(config, stored, data.snapshots(), guarded, working, null, null)
+                new StartCheck(config, stored, data.snapshots(), guarded, working, null, marksState,
+                        null)
                         .plan(),
                 stored);
         TailEnd.read(loaded, stored,

@@ -53,4 +53,9 @@ public record HostSettings(WalIdentity identity, Disk disk, Path walDirectory,
     SessionUse sessionUse(long group) {
         return new SessionUse(disk, peersDirectory, group);
     }
+
+    /** Whether a marker ties the state machine's storage to the log. */
+    boolean marksState() {
+        return !stateDirectories.isEmpty();
+    }
 }

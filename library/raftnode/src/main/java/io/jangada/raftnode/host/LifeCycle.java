@@ -81,7 +81,7 @@ public final class LifeCycle {
     /** Makes the parts of a group. See the constructor of {@link RunningNode}. */
     interface Assembly {
         <R> RunningNode<R> of(GroupConfig config, StateMachine<R> machine, Agreement agreement,
-                FounderCheck.Choice choice) throws IOException;
+                FounderCheck.Choice choice, boolean isStateInSnapshot) throws IOException;
     }
 
     LifeCycle(HostSettings settings, HostNetwork transport, GroupRegistry groups,
@@ -234,7 +234,7 @@ public final class LifeCycle {
         check(config);
         return locked(config.group(), () -> {
             settle(config.group());
-            return launch(config, machine);
+            return launch(config, machine, false);
         });
     }
 
@@ -264,18 +264,19 @@ public final class LifeCycle {
             EntryId first = new ExportRestore(data, settings.clusterId(),
                     settings.random(), bursts)
                     .beginFrom(export, config, machine, isDeclaredNew(group));
-            RunningNode<R> node = launch(config, machine);
+            RunningNode<R> node = launch(config, machine, true);
             node.snapshots().agreement().save(first);
             return node;
         });
     }
 
-    private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine)
+    private <R> RunningNode<R> launch(GroupConfig config, StateMachine<R> machine,
+            boolean isFromExport)
             throws IOException {
         long group = config.group();
         Agreement agreement = settings.sessionUse(group).check(machine,
                 settings.version(), data.stored(group), config.skippedEntries());
-        recovery(group).maybeFinish(config, machine);
+        boolean isRecovered = recovery(group).maybeFinish(config, machine);
         creation.saveAddresses(config);
         maybeAwaitAnswers(config, OptionalLong.empty());
         FounderCheck.Choice choice = logStart.prepare(config);
@@ -283,7 +284,8 @@ public final class LifeCycle {
             ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
                     bursts);
         }
-        RunningNode<R> node = assembly.of(config, machine, agreement, choice);
+        RunningNode<R> node = assembly.of(config, machine, agreement, choice,
+                isFromExport || isRecovered);
         data.snapshots().restoreMarks(group).clear(); // Only now: after a refused start, the restore may be repeated.
         declaredNew.remove(group);
         groups.add(node);
@@ -318,7 +320,8 @@ public final class LifeCycle {
     }
 
     private DisasterRecovery recovery(long group) {
-        return new DisasterRecovery(data, settings.random(), data.stored(group));
+        return new DisasterRecovery(data, settings.random(), data.stored(group),
+                settings.marksState());
     }
 
     public void discard(long group) throws IOException {

@@ -13,6 +13,7 @@ import io.jangada.raftnode.protocol.internal.FirstTerm;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.snapshots.FileSets;
+import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.SnapshotDirectory;
 import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.snapshots.WorkingState;
@@ -40,7 +41,8 @@ record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, En
 
     /** Blocks while it reads the disk, and while {@code machine} loads its state. */
     static LoadedGroup load(OpenHost host, GroupConfig config, StateMachine<?> machine,
-            Agreement agreement, SnapshotSource source) throws IOException {
+            Agreement agreement, boolean isStateInSnapshot, SnapshotSource source)
+            throws IOException {
         long id = config.group();
         HostSettings settings = host.settings();
         HostDisk disk = host.disk();
@@ -53,9 +55,12 @@ record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, En
         FileSets sets = snapshots.setsFor(id, machine, working == null ? null : working.saves(),
                 settings.random());
         var check = new StartCheck(config, stored, snapshots, machine, working, sets,
+                settings.marksState(),
                 new StartCheck.Host(settings.memberId(), host.lifeCycle().isDeclaredNew(id),
                         disk.writer().hasGroups(), () -> repair.lossScope().coversBeginning(id),
-                        repair.memberFile().has(id), !settings.stateDirectories().isEmpty()));
+                        repair.memberFile().has(id), isStateInSnapshot,
+                        new OldData(snapshots, stored, settings.identity(), settings.wal(), null,
+                                () -> false)));
         GroupStorage storage = disk.newStorage(config, source);
         Bindings bindings = new Bindings(id, disk.bindings());
         var loader = new GroupLoader(config,

@@ -173,8 +173,9 @@ public final class OpenHost {
     }
 
     private <R> RunningNode<R> assemble(GroupConfig config, StateMachine<R> machine,
-            Agreement agreement, FounderCheck.Choice choice) throws IOException {
-        return new RunningNode<>(this, config, machine, agreement, choice);
+            Agreement agreement, FounderCheck.Choice choice, boolean isStateInSnapshot)
+            throws IOException {
+        return new RunningNode<>(this, config, machine, agreement, choice, isStateInSnapshot);
     }
 
     HostLoops loops() {

@@ -56,6 +56,7 @@ import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.snapshots.Compaction;
 import io.jangada.raftnode.snapshots.OldData;
 import io.jangada.raftnode.snapshots.Snapshots;
+import io.jangada.raftnode.snapshots.StartCheck;
 import io.jangada.raftnode.snapshots.WorkingState;
 import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Core;
@@ -117,9 +118,10 @@ public final class RunningNode<R> {
      * Loads a group, which does nothing before {@link #start}. Blocks while it reads the disk.
      *
      * @param choice the generation that this start has chosen
+     * @param isStateInSnapshot see {@link StartCheck.Host}
      */
     RunningNode(OpenHost host, GroupConfig config, StateMachine<R> machine, Agreement agreement,
-            FounderCheck.Choice choice) throws IOException {
+            FounderCheck.Choice choice, boolean isStateInSnapshot) throws IOException {
         this.host = host;
         HostSettings settings = host.settings();
         HostLoops loops = host.loops();
@@ -132,7 +134,7 @@ public final class RunningNode<R> {
         // An observer or a state machine may start a group, so this may be a shared thread.
         StateMachine<R> guarded = GuardedMachine.of(machine, setup);
         var peers = new GroupPeers(id, others.known(), others.storedMembers(), loops.fileWork());
-        var loaded = LoadedGroup.load(host, config, guarded, agreement,
+        var loaded = LoadedGroup.load(host, config, guarded, agreement, isStateInSnapshot,
                 () -> compaction().snapshot());
         GroupStorage storage = loaded.storage();
         AppliedState applied = loaded.log().applied();

@@ -339,7 +339,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
 
     private StartPlan plan(GroupConfig config, StateMachine<?> machine,
             SnapshotStore snapshots, StoredGroup log) throws IOException {
-        return new StartCheck(config, log, directory(snapshots), machine, null, null, null).plan();
+        return new StartCheck(config, log, directory(snapshots), machine, null, null, true, null)
+                .plan();
     }
 
     private SnapshotDirectory directory(SnapshotStore snapshots) {

@@ -4,6 +4,7 @@ package io.jangada.raftnode.snapshots;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.HardState;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.storage.SetAside;
@@ -18,6 +19,8 @@ import io.jangada.wal.disk.DiskFullException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the data of a group aside, before a repair replaces it. The {@linkplain SetAside folder} is the directory of a host that has only
+ * Sets the data of a group aside, before a repair or a repeated restore replaces it. The {@linkplain SetAside folder} is the directory of a host that has only
  * this group, so the usual tools read it:
  *
  * <pre>
@@ -44,8 +47,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity identity,
         WalConfig config, @Nullable WorkingState<?> working, BooleanSupplier isStopped) {
+    private static final Logger LOGGER = System.getLogger(Snapshots.class.getName());
     private static final long PAGE_BYTES = 4 << 20;
     private static final long SEGMENT_BYTES_MIN = 16 << 10;
+
+    /** Writes copies into a draft. Returns false if it has nothing to copy. */
+    private interface Copies {
+        boolean writeTo(Path draft) throws IOException;
+    }
 
     /** Whether the application's data must stay in place, because it may never have belonged to a group. Any thread. */
     public boolean isHeld() {
@@ -63,23 +72,45 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
      */
     public Optional<SetAside.Folder> setAside(boolean hasData, @Nullable StateSnapshot state)
             throws IOException {
-        SetAside aside = directory.setAside();
-        SetAside.Folder folder = aside.newFolder(log.group(), SetAside.Reason.REPAIR);
-        Path draft = aside.directory().resolve("draft-" + Long.toUnsignedString(log.group()));
+        SetAside.Folder folder = directory.setAside().newFolder(log.group(),
+                SetAside.Reason.REPAIR);
+        boolean hasCopies = fill(folder, draft -> copyTo(draft, hasData, state));
+        boolean hasMoved = hasData && moveSnapshots(folder, state == null ? "snap" : "transfers");
+        return hasCopies || hasMoved ? Optional.of(folder) : Optional.empty();
+    }
+
+    /** Copies only the state in the storage of {@code machine}, for a start that repeats a restore. Blocks. */
+    void setAsideState(StateMachine<?> machine) throws IOException {
+        SetAside.Folder folder = directory.setAside().newFolder(log.group(),
+                SetAside.Reason.REPLACED);
+        try (StateSnapshot state = machine.snapshot()) {
+            fill(folder, draft -> copyTo(draft, false, state));
+        } catch (DiskFullException full) {
+            throw new IOException("group " + log.group()
+                    + " must repeat an interrupted restore, but cannot first copy its state machine's data: "
+                    + full.getMessage()
+                    + ". Free disk space, or move the state machine's storage away", full);
+        }
+        LOGGER.log(Level.WARNING,
+                folder.announce("the state machine's data, to repeat an interrupted restore"));
+    }
+
+    /** Returns whether {@code folder} exists afterwards. */
+    private boolean fill(SetAside.Folder folder, Copies copies) throws IOException {
+        Path parent = directory.setAside().directory();
+        Path draft = parent.resolve("draft-" + Long.toUnsignedString(log.group()));
         FileSets.deleteOrLog(disk(), draft); // Left by a crash.
-        boolean hasCopies;
         try {
             // A save may have no files, and a disk in memory has no empty directories.
-            hasCopies = copyTo(draft, hasData, state) && !disk().listDirectories(draft).isEmpty();
-            if (hasCopies) {
-                disk().rename(draft, folder.path());
-                disk().syncDirectory(aside.directory());
+            if (!copies.writeTo(draft) || disk().listDirectories(draft).isEmpty()) {
+                return false;
             }
+            disk().rename(draft, folder.path());
+            disk().syncDirectory(parent);
+            return true;
         } finally {
             FileSets.deleteOrLog(disk(), draft);
         }
-        boolean hasMoved = hasData && moveSnapshots(folder, state == null ? "snap" : "transfers");
-        return hasCopies || hasMoved ? Optional.of(folder) : Optional.empty();
     }
 
     private boolean copyTo(Path draft, boolean hasData, @Nullable StateSnapshot state)

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * a state or a save that contradicts the log                      refuses to start, or waits if it has a loss
  * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
  * data before the log's start, and no unfinished restore          waits: that storage is outdated or foreign
+ * data before the log's start, and an unfinished restore          copies the data aside, and repeats the restore
  * a snapshot whose last entry the log has                         restores it
  * a log that begins after a state that is missing                 waits
  * a log that begins empty                                         replays it
@@ -46,9 +47,10 @@ import org.jspecify.annotations.Nullable;
  *
  * A member that does not wait sets all other snapshots aside. A member that waits leaves them all.
  *
- * <p>The two rows about a creation and a restore apply to {@linkplain #hasUnmarkedState unmarked storage}. They rely on stored facts:
+ * <p>The rows about a creation and a restore apply to {@linkplain #hasUnmarkedState unmarked storage}. They rely on stored facts:
  * {@link FirstTerm#created} and the {@link RestoreMarks}. Release 0.7.0 marks only the restore of an export. If it has left another restore
- * unfinished, the member waits too, and a leader repairs it.
+ * unfinished, the member waits too, and a leader repairs it. A mark does not tell which database the restore was meant to replace, so
+ * only a copy makes that restore safe.
  *
  * <p>The files of a {@code DirectoryState} have no position. So only a save or a log entry shows that they are this log's working copy.
  * Without either, they may be the last copy of a group whose log is lost, or a database that never belonged to a group. The member then
@@ -64,6 +66,7 @@ public final class StartCheck {
     private final @Nullable WorkingState<?> working;
     private final @Nullable FileSets transfers;
     private final @Nullable Host host;
+    private final boolean marksState;
     private final RestoreMarks restoreMarks;
     private final EntryId mark;
     private final long lastIndex;
@@ -79,25 +82,30 @@ public final class StartCheck {
      * @param hasGroups whether the log has other groups
      * @param mayHaveLostIt whether this host is known to have lost data, which may include the group's log; any thread
      * @param hasLoss whether the host has recorded that the group needs a repair
-     * @param marksState whether a marker ties the state machine's storage to the log
+     * @param isStateInSnapshot whether this start has just written the log's snapshot from the state machine, for an export or a recovery
+     * @param oldData sets the state machine's data aside
      */
     public record Host(long memberId, boolean isDeclaredNew, boolean hasGroups,
-            BooleanSupplier mayHaveLostIt, boolean hasLoss, boolean marksState) {}
+            BooleanSupplier mayHaveLostIt, boolean hasLoss, boolean isStateInSnapshot,
+            OldData oldData) {}
 
     /**
      * @param working null unless the state is a {@code DirectoryState}
      * @param transfers null if the state machine has only streams
+     * @param marksState whether a marker ties the state machine's storage to the log
      * @param host null if the group will not run; nothing is set aside then
      */
     public StartCheck(GroupConfig config, StoredGroup log, SnapshotDirectory directory,
             StateMachine<?> machine, @Nullable WorkingState<?> working,
-            @Nullable FileSets transfers, @Nullable Host host) throws IOException {
+            @Nullable FileSets transfers, boolean marksState, @Nullable Host host)
+            throws IOException {
         this.config = config;
         this.log = log;
         this.machine = machine;
         this.working = working;
         this.transfers = transfers;
         this.host = host;
+        this.marksState = marksState;
         store = directory.store();
         restoreMarks = directory.restoreMarks(config.group());
         mark = log.mark().id();
@@ -131,7 +139,7 @@ public final class StartCheck {
 
     /** Whether the state machine has its own storage, and only the position in that storage ties it to the log. */
     public boolean hasUnmarkedState() {
-        return host != null && !host.marksState() && working == null && machine.isPersistent();
+        return !marksState && working == null && machine.isPersistent();
     }
 
     /** Where the running group must record its restores for the next check; null if that check needs no record. */
@@ -246,15 +254,26 @@ public final class StartCheck {
             throws IOException {
         checkGeneration(snapshot.at());
         boolean hasData = held.index() > 0 && !Generations.isEmptyStart(held.last());
-        if (hasData && hasUnmarkedState() && !restoreMarks.cover(mark.index())) {
-            checkGeneration(held);
-            return besideOtherStorage(held, "has only applied entries up to " + held.last()
-                    + ". Its storage is an older copy, or belongs to another history");
+        if (hasData && hasUnmarkedState() && (host == null || !host.isStateInSnapshot())) {
+            return overData(snapshot, held);
         }
         StartPlan plan = StartPlan.resume(snapshot.at(), () -> loader.restore(snapshot));
         boolean isFromLeader = !(snapshot instanceof StreamSnapshot stream
                 && store.isOwn(stream.file()));
         return isFromLeader || hasUsedState() ? plan : unlessDataIsAtRisk(plan);
+    }
+
+    private StartPlan overData(ReceivedSnapshot snapshot, AppliedState held) throws IOException {
+        if (host == null || !restoreMarks.cover(mark.index())) {
+            checkGeneration(held);
+            return besideOtherStorage(held, "has only applied entries up to " + held.last()
+                    + ". Its storage is an older copy, or belongs to another history");
+        }
+        OldData oldData = host.oldData();
+        return StartPlan.resume(snapshot.at(), () -> {
+            oldData.setAsideState(machine);
+            loader.restore(snapshot);
+        });
     }
 
     private StartPlan fromLogAlone(AppliedState held) throws IOException {

@@ -30,6 +30,8 @@ public record SetAside(Disk disk, Path directory) {
     public enum Reason {
         /** The member's data before a leader repaired it. */
         REPAIR,
+        /** A state machine's data, before a start repeated an interrupted restore. */
+        REPLACED,
         /** Snapshots that the log does not continue. */
         UNMATCHED,
         /** Files of a group that had no log when it was created, restored or joined. */

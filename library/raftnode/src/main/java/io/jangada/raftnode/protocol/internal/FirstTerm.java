@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The hard states of a member that has no entries, and has seen no campaign of its generation (ADR 38). A generation's first term has no
- * election. So its vote is free to tell how the member came there, and means nothing to the core or to earlier releases.
+ * election. So its vote is free to tell how the member came there, and means nothing to the core.
  */
 public final class FirstTerm {
     /** Beside a tombstone: the member has only waited to join, so the host acts as if it had never had the group. */
@@ -37,7 +37,10 @@ public final class FirstTerm {
         return new HardState(term, Generations.range(term) == 0 ? 0 : RETURNING, 0);
     }
 
-    /** The application has given the member an initial state at {@code first}. No start has begun to restore that state. */
+    /**
+     * The application has given the member an initial state at {@code first}. No start has begun to restore that state.
+     * After a rollback, 0.7.0 takes this vote as proof that the group has run, and so refuses {@code declareNew}.
+     */
     public static HardState created(EntryId first) {
         return new HardState(first.term(), CREATED, first.index());
     }
