@@ -21,6 +21,7 @@ import io.jangada.harness.FreePorts;
 import io.jangada.harness.Polling;
 import io.jangada.network.tcp.TcpLimits;
 import io.jangada.network.tcp.TcpRuntime;
+import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.server.EtcdServer;
 import io.jangada.server.OneMember;
@@ -185,7 +186,7 @@ class JoiningTest {
         }
     }
 
-    /** Founder 2 has never run. It begins the cluster again with the other two, whose volumes are missing. */
+    /** Two founders have begun without founder 2. It then begins the cluster again with the other two, whose volumes are missing. */
     @Tag("thorough")
     @Test
     void memberWithAnotherHistoryThanTheLeaderStopsAndKeepsItsData() throws Exception {
@@ -197,6 +198,9 @@ class JoiningTest {
         }
         try (EtcdServer zero = EtcdServer.start(founders.get(0));
                 EtcdServer one = EtcdServer.start(founders.get(1))) {
+            for (EtcdServer member : List.of(zero, one)) {
+                GroupInternals.of(OneMember.inside(member).node()).waiveMissingFounders();
+            }
             await(zero.ready(), zero, one);
             await(one.ready(), zero, one);
         }
