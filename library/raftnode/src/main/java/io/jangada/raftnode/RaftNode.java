@@ -268,7 +268,7 @@ public final class RaftNode<R> {
 
     /** The status, the followers' lag and last contact, and what is wrong with this member. This call is cheap, and wakes no group. */
     public GroupDetails details() {
-        return running.get().details();
+        return running.get().problems().details();
     }
 
     /**

@@ -90,7 +90,7 @@ class HistoryIdTest {
 
         restart(1);
 
-        assertThat(id(1).isSameAs(drawn)).isTrue();
+        assertThat(id(1).isKnown() && id(1).equals(drawn)).isTrue();
     }
 
     @Test
@@ -630,7 +630,8 @@ class HistoryIdTest {
 
     private void assertOneId(long first, long... others) {
         for (long member : others) {
-            assertThat(id(member).isSameAs(id(first))).as("%s and %s", id(member), id(first))
+            assertThat(id(member).isKnown() && id(member).equals(id(first)))
+                    .as("%s and %s", id(member), id(first))
                     .isTrue();
         }
     }

@@ -196,7 +196,7 @@ class OlderPeerTest {
 
         hosts.awaitVote(1, 1);
         hosts.write(1, 1, "with the newer peer");
-        assertThat(hosts.node(1, 1).running().host().peers().introduction(3)).isNotNull()
+        assertThat(hosts.node(1, 1).running().host().knownPeers().introduction(3)).isNotNull()
                 .returns(version, Introduction::protocolVersion);
     }
 

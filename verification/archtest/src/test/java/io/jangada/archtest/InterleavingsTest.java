@@ -14,7 +14,6 @@ import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.host.GroupLoop;
 import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.TickQueue;
@@ -26,6 +25,7 @@ import io.jangada.raftnode.reads.QueuedReads;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.wal.disk.Disk;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Proxy;
@@ -74,7 +74,7 @@ class InterleavingsTest {
     void noStaleReadStaysInItsQueue() {
         explore(() -> {
             AtomicInteger ready = new AtomicInteger();
-            var reads = new QueuedReads(group(), groupLoop(new InPlace(), () -> {}), applyLoop(1),
+            var reads = new QueuedReads(group(), inbox(new InPlace(), () -> {}), applyLoop(1),
                     _ -> ready.incrementAndGet(), (_, _) -> {});
             Runnable read = () -> reads.add(new CompletableFuture<>());
             race(read, read);
@@ -86,7 +86,7 @@ class InterleavingsTest {
     void groupStopsOnce() {
         explore(() -> {
             AtomicInteger stops = new AtomicInteger();
-            GroupLoop loop = groupLoop(new InPlace(), stops::incrementAndGet);
+            Inbox loop = inbox(new InPlace(), stops::incrementAndGet);
             Runnable stop = () -> loop.stop(null);
             race(stop, stop);
             return stops.get() == 1;
@@ -100,7 +100,7 @@ class InterleavingsTest {
             List<Runnable> waiting = new ArrayList<>();
             Runnable refuse = () -> isRefused.set(true);
             OneAtATime nodeLoop = new OneAtATime();
-            GroupLoop loop = groupLoop(nodeLoop, () -> {
+            Inbox loop = inbox(nodeLoop, () -> {
                 waiting.forEach(Runnable::run);
                 nodeLoop.close();
             });
@@ -190,14 +190,14 @@ class InterleavingsTest {
                 (_, _, _) -> Level.TRACE, () -> null);
     }
 
-    private static GroupLoop groupLoop(EventLoop loop, Runnable stopped) {
+    private static Inbox inbox(EventLoop loop, Runnable stopped) {
         Calls calls = new Calls(stopped);
-        return new GroupLoop(group(), loop, new TickQueue(loop, () -> 0, 0), () -> calls,
+        return new Inbox(group(), loop, new TickQueue(loop, () -> 0, 0), () -> calls,
                 () -> calls);
     }
 
     /** A group that only begins calls. */
-    private record Calls(Runnable stopped) implements GroupLoop.Engine, GroupLoop.Parts {
+    private record Calls(Runnable stopped) implements Inbox.Engine, Inbox.Parts {
         @Override
         public void step(GroupEvent event) {
             ((GroupEvent.Call) event).begin().run();

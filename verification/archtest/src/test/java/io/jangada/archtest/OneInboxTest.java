@@ -50,7 +50,7 @@ class OneInboxTest {
                 .containsExactly("GroupRecovery", "LoadedGroup", "OpenHost", "RunningNode");
     }
 
-    /** The exceptions serve the whole host, or outlive their group. */
+    /** The other exceptions serve the whole host, or outlive their group. */
     @Test
     void partsPostTheirTasksToTheInbox() {
         var ofAGroup = resideInAnyPackage(Stream
@@ -59,7 +59,8 @@ class OneInboxTest {
                 .map(RAFTNODE::concat).toArray(String[]::new));
         assertThat(origins(accesses().filter(access -> ofAGroup.test(access.getOriginOwner())
                 && access.getTargetOwner().isAssignableTo(EventLoop.class))))
-                .containsExactly("LateProposals", "LeaderBalancer", "LeaderDrain", "MemberFile",
+                .containsExactly("Inbox", "LateProposals", "LeaderBalancer", "LeaderDrain",
+                        "MemberFile",
                         "PartialSnapshot", "SnapshotSlots", "Watchdog");
     }
 

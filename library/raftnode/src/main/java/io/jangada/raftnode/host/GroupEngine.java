@@ -17,6 +17,7 @@ import io.jangada.raftnode.snapshots.Compaction;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.trace.Timeline;
 import java.util.List;
 
@@ -32,12 +33,12 @@ import java.util.List;
  * answers the proposers. {@link #applied} then tells the core, and the {@link Compaction}.
  * </ol>
  *
- * <p>The {@link GroupLoop} brings the events here, and the ticks to the {@link GroupParts}. Belongs to the node loop.
+ * <p>The {@link Inbox} brings the events here, and the ticks to the {@link GroupParts}. Belongs to the node loop.
  */
 record GroupEngine(Group group, Proposals<?> proposals, Reads reads, MembershipCalls membership,
         Outbox outbox, GroupLog log, LazyApplies applies, ConfChanges confChanges,
         Snapshots snapshots, Compaction compaction, HostNews news, Timeline timeline,
-        LogListeners logListeners, EventLoop nodeLoop) implements GroupLoop.Engine {
+        LogListeners logListeners, EventLoop nodeLoop) implements Inbox.Engine {
 
     /** About the number of batches that a busy group has in flight: one each to send, to save, to apply and to answer. */
     private static final int BATCHES_IN_FLIGHT = 4;

@@ -10,6 +10,7 @@ import io.jangada.raftnode.membership.MembershipCalls;
 import io.jangada.raftnode.repair.GroupRepair;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
+import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 record GroupParts(Group group, List<GroupPart> all, GroupLog log, Sleep sleep, GroupRepair repair,
         Leadership leadership, MembershipCalls membership, Introductions introductions,
         LeaderBalancer balancer, Supplier<FailureLog> failureLog,
-        CompletableFuture<Void> ended) implements GroupLoop.Parts, Group.Listener {
+        CompletableFuture<Void> ended) implements Inbox.Parts, Group.Listener {
 
     void start() {
         group.node().start();

@@ -13,8 +13,6 @@ import io.jangada.raftnode.checks.FirstStates;
 import io.jangada.raftnode.protocol.internal.Generations;
 import io.jangada.raftnode.repair.FounderCheck;
 import io.jangada.raftnode.repair.OtherHistories;
-import io.jangada.raftnode.repair.PromiseLedger;
-import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.status.internal.MemberDetails;
@@ -28,44 +26,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Collects what is wrong with this member of a group, from the parts that know. Thread-safe. */
-final class GroupProblems {
-    private final Group group;
-    private final Supplier<RaftStatus> status;
-    private final Supplier<FailureLog> failureLog;
-    private final Diagnosis diagnosis;
-    private final FounderCheck founderCheck;
-    private final WalWriter writer;
-    private final OtherHistories otherHistories;
-    private final Snapshots snapshots;
-    private final DataReplacement replacement;
-    private final Optional<FirstStates> firstStates;
-    private final CommitWatch commitWatch;
+/**
+ * Collects what is wrong with this member of a group, from the parts that know. Thread-safe.
+ *
+ * @param version of this member's program
+ */
+public record GroupProblems(Group group, int version, Supplier<RaftStatus> status,
+        Supplier<FailureLog> failureLog,
+        Diagnosis diagnosis, CommitWatch commitWatch, FounderCheck founderCheck, WalWriter writer,
+        OtherHistories otherHistories, Snapshots snapshots, DataReplacement replacement,
+        Optional<FirstStates> firstStates) {
 
-    GroupProblems(ReportedGroup reported, Supplier<RaftStatus> status,
-            Supplier<FailureLog> failureLog, Diagnosis diagnosis, FounderCheck founderCheck,
-            WalWriter writer, PromiseLedger ledger, Snapshots snapshots,
-            DataReplacement replacement, Optional<FirstStates> firstStates) {
-        this.status = status;
-        this.failureLog = failureLog;
-        this.diagnosis = diagnosis;
-        this.founderCheck = founderCheck;
-        this.writer = writer;
-        this.snapshots = snapshots;
-        this.replacement = replacement;
-        this.firstStates = firstStates;
-        group = reported.group();
-        otherHistories = reported.otherHistories();
-        commitWatch = new CommitWatch(group, ledger, this::mayStayBehind);
-    }
-
-    /** The part that notices a lack of progress without a known cause. */
-    CommitWatch commitWatch() {
-        return commitWatch;
-    }
-
-    /** See {@code RaftNode.details}. {@code version} is the program's. */
-    GroupDetails details(int version) {
+    /** See {@code RaftNode.details}. */
+    public GroupDetails details() {
         RaftStatus now = status.get();
         return new MemberDetails(group.id(), Generations.of(now.last().term()), version, now,
                 diagnosis.followers(), problems(now).stream()
@@ -75,7 +48,7 @@ final class GroupProblems {
     }
 
     /** The problems of {@link #details} with their types, and the other facts. */
-    List<MemberFact> facts() {
+    public List<MemberFact> facts() {
         RaftStatus now = status.get();
         return diagnosis.facts(now, problems(now));
     }
@@ -85,7 +58,8 @@ final class GroupProblems {
         return causes.isEmpty() ? commitWatch.problem().stream().toList() : causes;
     }
 
-    private boolean mayStayBehind() {
+    /** Whether the member has a reason to stay behind its leader. */
+    boolean mayStayBehind() {
         return !causes(status.get()).isEmpty()
                 || snapshots.progress().stream().map(SnapshotProgress::step)
                         .anyMatch(step -> step == Step.RECEIVING || step == Step.RESTORING);

@@ -53,8 +53,8 @@ public record GroupRecovery(RunningNode<?> node, StateMachine<?> machine, ApplyL
     /** See {@code RaftNode.planRecovery}. */
     public CompletableFuture<RecoveryPlanner.Plan> plan() {
         OpenHost host = node.host();
-        return new RecoveryPlanner(survivor(), host.lifeCycle().data(), host.peers(),
-                host.others().questions(), host.loops().node(),
+        return new RecoveryPlanner(survivor(), host.lifeCycle().data(), host.peers().known(),
+                host.peers().questions(), host.loops().node(),
                 change -> host.lifeCycle().atRest(node, change)).plan(node.ended(), host.closed());
     }
 

@@ -42,10 +42,6 @@ final class GroupRegistry {
         return groups.values();
     }
 
-    void postToAll(GroupEvent event) {
-        groups.values().forEach(node -> node.inbox().post(event));
-    }
-
     /** Gives all groups {@code event} at once, without a task for each. Node loop. */
     void handleInAll(GroupEvent event) {
         groups.values().forEach(node -> node.inbox().handle(event));

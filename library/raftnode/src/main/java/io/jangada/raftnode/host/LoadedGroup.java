@@ -66,7 +66,7 @@ record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, En
         var loader = new GroupLoader(config,
                 (resets, mark, state) -> host.lifeCycle().data().writeNow(id, resets, mark, state),
                 settings.memberId(), disk.writer(), repair.memberFile()::add,
-                host.others().storedMembers()::hadOthers, host.loops().bursts(), bindings,
+                host.peers().storedMembers()::hadOthers, host.loops().bursts(), bindings,
                 working != null);
         GroupLoader.Loaded log = repair.volumes().separates(stored)
                 ? loader.loadNeither(check.withoutState(), storage, agreement)

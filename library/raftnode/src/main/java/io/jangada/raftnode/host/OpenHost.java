@@ -24,7 +24,6 @@ import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.FounderCheck;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
-import io.jangada.raftnode.repair.MixedVolumes;
 import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.repair.Volumes;
 import io.jangada.raftnode.state.Agreement;
@@ -186,7 +185,7 @@ public final class OpenHost {
         return disk;
     }
 
-    HostPeers others() {
+    HostPeers peers() {
         return peers;
     }
 
@@ -247,10 +246,6 @@ public final class OpenHost {
         return settings;
     }
 
-    public MixedVolumes volumes() {
-        return repair.volumes();
-    }
-
     public WalWriter writer() {
         return disk.writer();
     }
@@ -259,7 +254,7 @@ public final class OpenHost {
         return repair.memberFile().saved().run();
     }
 
-    public Peers peers() {
+    public Peers knownPeers() {
         return peers.known();
     }
 

@@ -84,18 +84,13 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
                 nodeLoop.execute(() -> balancer.receive(from, answer));
             case PeerMessage.Question question -> questions.receive(from, question, reply);
             case PeerMessage.Answer answer -> questions.receive(from, answer);
-            case PeerMessage.ChecksumWanted asked -> {
-                CompletableFuture<?> _ = group(asked.group()).map(node -> node.checksum(asked))
-                        .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)).thenAccept(
-                                body -> reply.accept(new PeerMessage.Answer(asked.number(), body)));
-            }
-            case PeerMessage.ChangeWanted asked -> {
-                CompletableFuture<?> _ = group(asked.group())
-                        .map(node -> node.membership().answer(asked.change()))
-                        .orElse(CompletableFuture.completedFuture(ChangeAnswer.NOT_HERE))
-                        .thenAccept(answer -> reply
-                                .accept(new PeerMessage.Answer(asked.number(), answer.encode())));
-            }
+            case PeerMessage.ChecksumWanted asked -> answer(asked.number(), reply,
+                    group(asked.group()).map(node -> node.checksum(asked))
+                            .orElse(CompletableFuture.completedFuture(Bytes.EMPTY)));
+            case PeerMessage.ChangeWanted asked -> answer(asked.number(), reply,
+                    group(asked.group()).map(node -> node.membership().answer(asked.change()))
+                            .orElse(CompletableFuture.completedFuture(ChangeAnswer.NOT_HERE))
+                            .thenApply(ChangeAnswer::encode));
             case PeerMessage.LogEndWanted asked ->
                 reply.accept(new PeerMessage.Answer(asked.number(),
                         group(asked.group()).map(node -> node.recovery().survivor().logEnd(from))
@@ -160,7 +155,7 @@ record PeerMessageHandler(long clusterId, GroupRegistry groups, EventLoop nodeLo
     @Override
     public void removedBy(long peer) {
         if (peers.areRemovalsFinal() && !peers.isTooOld(peer)) {
-            groups.postToAll(new GroupEvent.RemovedBy(peer));
+            groups.all().forEach(node -> node.inbox().post(new GroupEvent.RemovedBy(peer)));
         }
     }
 

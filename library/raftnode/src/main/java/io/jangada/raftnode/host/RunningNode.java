@@ -17,12 +17,12 @@ import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.RaftStatus;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.apply.LazyApplies;
+import io.jangada.raftnode.checks.CommitWatch;
 import io.jangada.raftnode.checks.Comparisons;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.FailureLog;
@@ -66,7 +66,6 @@ import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
-import io.jangada.raftnode.status.internal.MemberFact;
 import io.jangada.raftnode.storage.GroupStorage;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.raftnode.trace.internal.Inside;
@@ -84,7 +83,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group that has started on this member: its core, its parts, and the {@link GroupLoop} that brings events to its {@link GroupEngine}.
+ * A group that has started on this member: its core, its parts, and the {@link Inbox} that brings events to its {@link GroupEngine}.
  * Thread-safe; {@code RaftNode} describes the public methods.
  *
  * @param <R> the state machine's result for a command
@@ -94,7 +93,7 @@ public final class RunningNode<R> {
 
     private final OpenHost host;
     private final Group group;
-    private final GroupLoop loop;
+    private final Inbox inbox;
     private final GroupEngine engine;
     private final GroupParts parts;
     private final MessageGate gate;
@@ -126,7 +125,7 @@ public final class RunningNode<R> {
         HostSettings settings = host.settings();
         HostLoops loops = host.loops();
         HostDisk disk = host.disk();
-        HostPeers others = host.others();
+        HostPeers others = host.peers();
         HostRepair losses = host.repair();
         long id = config.group();
         long memberId = settings.memberId();
@@ -151,42 +150,42 @@ public final class RunningNode<R> {
                         && !reported().otherHistories().includes(peer));
         group = new Group(config, memberId, core, core.term(), applied, health, loaded.history(),
                 SessionSearch.standIn(machine), loops.clock(), loops.bursts(), this::parts);
-        loop = new GroupLoop(group, loops.node(), loops.ticks(), this::engine, this::parts);
-        applyLoop = loops.apply().newLoop(group::isStopped, loop::fail, working != null);
+        inbox = new Inbox(group, loops.node(), loops.ticks(), this::engine, this::parts);
+        applyLoop = loops.apply().newLoop(group::isStopped, inbox::fail, working != null);
         var sleep = new Sleep(group, others.heartbeats(), () -> losses.memberFile().isQueued(id));
 
         // The parts of the Raft thesis.
-        proposals = new Proposals<>(group, loop, applyLoop, agreement,
+        proposals = new Proposals<>(group, inbox, applyLoop, agreement,
                 losses.introductions().versions(), setup, others.network(), loops.instruments(),
                 settings.random());
-        applier = new EntryApplier<>(group, loop, guarded, applyLoop, applied.index(), agreement,
+        applier = new EntryApplier<>(group, inbox, guarded, applyLoop, applied.index(), agreement,
                 disk.writer(), proposals, timeline);
-        reported = losses.lossDetection().newGroup(group, loop, proposals, storage,
+        reported = losses.lossDetection().newGroup(group, inbox, proposals, storage,
                 new VotingRight.Start(config, memberId, loaded.end(), loaded.log().lastChange(),
                         settings.random().nextLong(), loaded.log().isMismatched(),
                         loaded.log().mayHaveLed(memberId)),
                 loaded.bindings());
         GroupRepair repair = reported.repair();
-        var reads = new Reads(group, loop, applyLoop, storage, applier, loops.suspendableClock(),
+        var reads = new Reads(group, inbox, applyLoop, storage, applier, loops.suspendableClock(),
                 settings.random().nextLong(), repair.votingRight()::hasLoss);
-        var log = new GroupLog(group, loop, storage, disk.writer(), applier, timeline);
-        var snapshots = new Snapshots(group, loop, disk.snapshots(), loaded.sets(), working,
+        var log = new GroupLog(group, inbox, storage, disk.writer(), applier, timeline);
+        var snapshots = new Snapshots(group, inbox, disk.snapshots(), loaded.sets(), working,
                 loaded.check().restoreMarks(),
                 guarded.isPersistent(), applier, log.retention(), peers, agreement,
                 loaded.bindings(), repair);
-        comparisons = new Comparisons(group, loop, others.questions(),
+        comparisons = new Comparisons(group, inbox, others.questions(),
                 new OwnChecksum(working == null || guarded.isComparable(), setup, applier),
                 settings.version(), guarded.isComparable());
-        var compaction = new Compaction(group, loop, log, snapshots, applier,
+        var compaction = new Compaction(group, inbox, log, snapshots, applier,
                 disk.snapshots().slots(), () -> setup == null ? 0 : setup.configuredToIndex(),
                 comparisons::snapshotTaken);
-        var leadership = new Leadership(group, loop, sleep);
-        var membership = new MembershipCalls(group, loop, proposals, leadership.handOver(),
+        var leadership = new Leadership(group, inbox, sleep);
+        var membership = new MembershipCalls(group, inbox, proposals, leadership.handOver(),
                 others.known(), others.questions(), reads::readIndex,
                 compaction::obstacleToSending);
         sessions = new SessionProposals<>(group, proposals, setup, losses.introductions().clocks(),
                 loops.bursts());
-        ownSession = new OwnSession(group, loop, sessions, loops.clock());
+        ownSession = new OwnSession(group, inbox, sessions, loops.clock());
 
         // Lost data, and checks of the program.
         var oldData = new OldData(disk.snapshots().directory(), disk.writer().stored(id),
@@ -202,12 +201,15 @@ public final class RunningNode<R> {
                         firstStates, losses.volumes(), losses.memberFile(), loops.fileTasks()));
         var diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
                 reported.firstEntries(), others.known(), losses.volumes());
-        var founderCheck = new FounderCheck(group, loop, repair.fence(), repair.votingRight(),
+        var founderCheck = new FounderCheck(group, inbox, repair.fence(), repair.votingRight(),
                 losses.ledger(), choice);
         Supplier<FailureLog> failureLog = () -> new FailureLog(group, machine,
                 applier.failed().orElse(null));
-        problems = new GroupProblems(reported, this::status, failureLog, diagnosis, founderCheck,
-                disk.writer(), losses.ledger(), snapshots, replacement, firstStates);
+        var commitWatch = new CommitWatch(group, losses.ledger(), () -> problems().mayStayBehind());
+        problems = new GroupProblems(group, settings.version(), this::status, failureLog, diagnosis,
+                commitWatch,
+                founderCheck, disk.writer(), reported.otherHistories(), snapshots, replacement,
+                firstStates);
         recovery = new GroupRecovery(this, machine, applyLoop, applier, loaded.leftOut());
 
         // The ways from and to the peers, and the engine.
@@ -217,25 +219,25 @@ public final class RunningNode<R> {
                 new Drops(reported, proposals.forwarded(), others.known(), losses.lossDetection(),
                         losses.recoveries(), loops.instruments()),
                 timeline, sleep, peers, leadership.handOver(), applier, snapshots);
-        var outbox = new Outbox(group, loop, others.network(), snapshots, repair.fence(), timeline,
+        var outbox = new Outbox(group, inbox, others.network(), snapshots, repair.fence(), timeline,
                 message -> losses.lossDetection().withholds(reported, message));
         var applies = new LazyApplies(group.laziness(), memberId, applier);
-        var news = new HostNews(group, loop, sleep, proposals.lost(), repair, replacement,
+        var news = new HostNews(group, inbox, sleep, proposals.lost(), repair, replacement,
                 diagnosis, snapshots, timeline);
         List<GroupPart> all = Stream.concat(
                 Stream.of(news, sleep, outbox, applies, sessions, ownSession, proposals, reads,
                         repair, replacement, membership, log,
-                        new IdleMemory(loop, log, compaction, applier, proposals), compaction,
-                        snapshots, comparisons, diagnosis, problems.commitWatch(), leadership,
+                        new IdleMemory(inbox, log, compaction, applier, proposals), compaction,
+                        snapshots, comparisons, diagnosis, commitWatch, leadership,
                         founderCheck),
                 firstStates.stream()).toList();
         parts = new GroupParts(group, all, log, sleep, repair, leadership, membership,
                 losses.introductions(), others.balancer(), failureLog, new GuardedFuture<>());
         engine = new GroupEngine(group, proposals, reads, membership, outbox, log, applies,
-                new ConfChanges(group, loop, applier, peers, repair, others.formerGroups()),
+                new ConfChanges(group, inbox, applier, peers, repair, others.formerGroups()),
                 snapshots, compaction, news, timeline, new LogListeners(), loops.node());
 
-        storage.flow().wakeWith(() -> loop.handle(new GroupEvent.TurnBegan()));
+        storage.flow().wakeWith(() -> inbox.handle(new GroupEvent.TurnBegan()));
         snapshots.dropBefore(storage.firstIndex());
         peers.start(applied.confState(), group.members(), storage.durable().index());
         LOGGER.log(group.level(Level.INFO, "group started"),
@@ -248,11 +250,11 @@ public final class RunningNode<R> {
         lineageChanged();
         host.writer().serve(engine.log());
         host.repair().introductions().groupStarted(reported);
-        loop.post(() -> {
+        inbox.post(() -> {
             group.observers().add(host.loops().instruments().observer(group.id()));
             reported.votingRight().advance();
             host.groupBegins();
-            loop.start();
+            inbox.start();
             parts.start();
         });
         isOpen = true;
@@ -267,22 +269,22 @@ public final class RunningNode<R> {
     /** Tells the group that the host of {@code peer} reports another row. Node loop. */
     void rowChanged(long peer) {
         if (!parts.sleep().isFellowFollower(peer)) {
-            loop.handle(new GroupEvent.RowChanged(peer));
+            inbox.handle(new GroupEvent.RowChanged(peer));
         }
     }
 
     public void stateFull(boolean isFull) {
-        loop.post(() -> group.stateFull(isFull));
+        inbox.post(() -> group.stateFull(isFull));
     }
 
     public void leaderPriorities(Map<Long, Integer> byMember) {
-        loop.postQuietly(() -> group.prioritiesSet(byMember));
+        inbox.postQuietly(() -> group.prioritiesSet(byMember));
     }
 
     /** See {@code Laziness.lazy}. */
     public void lazy(boolean isNow) {
         if (group.laziness().lazy(isNow)) {
-            loop.post(() -> {
+            inbox.post(() -> {
                 engine.applies().flush();
                 group.announce();
             });
@@ -290,17 +292,17 @@ public final class RunningNode<R> {
     }
 
     public void addObserver(RaftObserver observer) {
-        loop.post(new GroupEvent.Inspect(() -> group.observers().add(observer)));
+        inbox.post(new GroupEvent.Inspect(() -> group.observers().add(observer)));
     }
 
     public void addLogListener(LogListener listener) {
-        loop.post(() -> engine.logListeners().add(listener,
+        inbox.post(() -> engine.logListeners().add(listener,
                 group.core().basicStatus().last().index()));
     }
 
     public CompletableFuture<Status> coreStatus() {
         CompletableFuture<Status> result = new GuardedFuture<>();
-        loop.post(new GroupEvent.Call(() -> {
+        inbox.post(new GroupEvent.Call(() -> {
             var _ = group.node().fullStatus().handle((status, stopped) -> stopped == null
                     ? result.complete(status)
                     : result.completeExceptionally(stopped));
@@ -316,12 +318,8 @@ public final class RunningNode<R> {
                 : comparisons.answer(asked.index(), asked.programVersion());
     }
 
-    public GroupDetails details() {
-        return problems.details(host.settings().version());
-    }
-
-    public List<MemberFact> facts() {
-        return problems.facts();
+    public GroupProblems problems() {
+        return problems;
     }
 
     public RaftStatus status() {
@@ -340,7 +338,7 @@ public final class RunningNode<R> {
     public CompletableFuture<Inside> inside() {
         Channels channels = group.node().channels(); // The node loop would see them empty.
         CompletableFuture<Inside> result = new GuardedFuture<>();
-        loop.post(new GroupEvent.Inspect(() -> { // A fault in here fails the call, and not the group.
+        inbox.post(new GroupEvent.Inspect(() -> { // A fault in here fails the call, and not the group.
             var _ = result.completeAsync(() -> group.core().inspection(timeline()).inside(channels,
                     group.status().firstIndex(), engine.log().durableStateIndex(),
                     engine.log().openCount()), Runnable::run);
@@ -349,7 +347,7 @@ public final class RunningNode<R> {
     }
 
     public CompletableFuture<Void> stop() {
-        loop.stop(null);
+        inbox.stop(null);
         return ended();
     }
 
@@ -364,7 +362,7 @@ public final class RunningNode<R> {
     }
 
     public Inbox inbox() {
-        return loop;
+        return inbox;
     }
 
     public MessageGate gate() {
@@ -445,7 +443,7 @@ public final class RunningNode<R> {
     }
 
     Watchdog.Watched watched() {
-        return new Watchdog.Watched(group, loop, applyLoop, leadership().handOver());
+        return new Watchdog.Watched(group, inbox, applyLoop, leadership().handOver());
     }
 
     boolean isApplyingOnThisThread() {
@@ -464,7 +462,7 @@ public final class RunningNode<R> {
     private final class CoreOutput implements Executor, ReadyHandler, RaftTracer {
         @Override
         public void execute(Runnable run) {
-            loop.queueCoreRun(run);
+            inbox.queueCoreRun(run);
         }
 
         @Override

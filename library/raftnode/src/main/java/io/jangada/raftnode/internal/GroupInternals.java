@@ -107,7 +107,7 @@ public final class GroupInternals {
 
     /** Replaces the addresses of {@code members}, for a state machine that keeps them and is up to date. */
     public void updateAddresses(List<Member> members) {
-        node.host().peers().learn(members, AddressBook.Age.NEWEST);
+        node.host().knownPeers().learn(members, AddressBook.Age.NEWEST);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class GroupInternals {
 
     /** What an operator may need to know about this member now. */
     public List<MemberFact> facts() {
-        return node.facts();
+        return node.problems().facts();
     }
 
     /** The {@link #facts} of one {@code type}. */
@@ -161,7 +161,7 @@ public final class GroupInternals {
      * members, and takes a peer's refusal as proof of its own removal.
      */
     public void makeRemovalsFinal() {
-        node.host().peers().makeRemovalsFinal();
+        node.host().knownPeers().makeRemovalsFinal();
     }
 
     /** The random ID of the directory that has the log. It is the same at each start, unless the directory turns out to be an older copy. */

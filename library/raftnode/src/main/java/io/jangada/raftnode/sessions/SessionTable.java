@@ -138,14 +138,6 @@ public final class SessionTable {
         return stored;
     }
 
-    int count() {
-        return sessions.size();
-    }
-
-    long bytes() {
-        return bytes;
-    }
-
     /** Records the changes of the {@linkplain SessionRows rows} in {@code target} from now on; null ends the recording. */
     public void recordIn(@Nullable ChangedRows target) {
         changes = target;

@@ -83,7 +83,7 @@ import java.util.function.BooleanSupplier;
  *
  * This class computes the member's row and applies the rule. {@code OwnRows} passes the row to {@link Heartbeats}, which has one
  * {@code HeartbeatExchange} per peer to send rows and detect silence. Each {@link GroupPart} reports whether it has pending work.
- * {@code GroupLoop} stops and restarts the ticks.
+ * The {@link Inbox} stops and restarts the ticks.
  *
  * <p>Belongs to the node loop, unless a method says otherwise.
  */

@@ -15,7 +15,6 @@ import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.VirtualEventLoops;
-import io.jangada.raftnode.host.GroupLoop;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.peers.AddressBook;
@@ -35,7 +34,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Member 1 of three, as a part sees it, in virtual time. It is also the group's parts, and only records what its loop asks of them. */
-public final class TestGroup implements GroupLoop.Engine, GroupLoop.Parts, Group.Listener {
+public final class TestGroup implements Inbox.Engine, Inbox.Parts, Group.Listener {
     public final VirtualEventLoops loops = new VirtualEventLoops();
     public final EventLoop nodeLoop = loops.loop("node", thrown -> {
         throw new AssertionError(thrown);
@@ -46,7 +45,7 @@ public final class TestGroup implements GroupLoop.Engine, GroupLoop.Parts, Group
     public final List<Throwable> failures = new ArrayList<>();
     public final Heartbeats heartbeats;
     public final Group group;
-    public final GroupLoop inbox;
+    public final Inbox inbox;
     public boolean isIdle = true;
     public int tickCount;
     public int stopCount;
@@ -68,7 +67,7 @@ public final class TestGroup implements GroupLoop.Engine, GroupLoop.Parts, Group
                 1, core, core.term(), new AppliedState(new EntryId(1, 1), voters),
                 new PeerHealth(1, peers, heartbeats, _ -> true), newHistory(), entry -> entry,
                 loops.clock(), (_, _, _) -> Level.TRACE, () -> this);
-        inbox = new GroupLoop(group, nodeLoop, new TickQueue(nodeLoop, loops.clock(), 0),
+        inbox = new Inbox(group, nodeLoop, new TickQueue(nodeLoop, loops.clock(), 0),
                 () -> this, () -> this);
     }
 

@@ -55,11 +55,6 @@ public record HistoryId(long number, boolean isCommitted) {
         return isCommitted && number != 0;
     }
 
-    /** Whether both logs surely belong to one history. */
-    public boolean isSameAs(HistoryId other) {
-        return isKnown() && equals(other);
-    }
-
     /** Whether both logs surely belong to different histories. A term has only one leader, so two IDs of one term need no commit to show that. */
     public boolean contradicts(HistoryId other) {
         return number != other.number && number != 0 && other.number != 0

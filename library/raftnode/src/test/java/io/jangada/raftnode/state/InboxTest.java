@@ -1,10 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.host;
+package io.jangada.raftnode.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raftnode.state.GroupEvent;
-import io.jangada.raftnode.state.TestGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,16 +11,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which events and tasks wake a group, and which a stopped group takes. */
-class GroupLoopTest {
+class InboxTest {
     private final TestGroup member = new TestGroup();
-    private final GroupLoop loop = member.inbox;
+    private final Inbox inbox = member.inbox;
     private final List<String> done = new ArrayList<>();
     private final GroupEvent.Call call = new GroupEvent.Call(() -> done.add("begun"),
             () -> done.add("refused"));
 
     @BeforeEach
     void fallAsleep() {
-        loop.start();
+        inbox.start();
         run();
         assertThat(member.group.status().isAsleep()).isTrue();
         member.tickCount = 0;
@@ -40,13 +38,13 @@ class GroupLoopTest {
 
     @Test
     void taskWakesTheGroupUnlessItIsQuietOrTimed() {
-        loop.postQuietly(() -> done.add("quiet"));
-        loop.schedule(() -> done.add("timed"), 1_000);
+        inbox.postQuietly(() -> done.add("quiet"));
+        inbox.schedule(() -> done.add("timed"), 1_000);
         run();
         assertThat(done).containsExactly("quiet", "timed");
         assertThat(member.tickCount).isZero();
 
-        loop.post(() -> done.add("task"));
+        inbox.post(() -> done.add("task"));
         run();
         assertThat(done).endsWith("task");
         assertThat(member.tickCount).isOne();
@@ -54,7 +52,7 @@ class GroupLoopTest {
 
     @Test
     void runOfTheCoreWakesTheGroup() {
-        loop.queueCoreRun(() -> {});
+        inbox.queueCoreRun(() -> {});
         run();
 
         assertThat(member.tickCount).isOne();
@@ -73,12 +71,12 @@ class GroupLoopTest {
 
     @Test
     void stopRefusesWaitingCallsAndDropsAllElse() {
-        loop.post(call);
-        loop.post(new GroupEvent.PeerChanged());
-        loop.post(() -> done.add("task"));
-        loop.postQuietly(() -> done.add("quiet"));
-        loop.schedule(() -> done.add("timed"), 1_000);
-        loop.stop(null);
+        inbox.post(call);
+        inbox.post(new GroupEvent.PeerChanged());
+        inbox.post(() -> done.add("task"));
+        inbox.postQuietly(() -> done.add("quiet"));
+        inbox.schedule(() -> done.add("timed"), 1_000);
+        inbox.stop(null);
         run();
 
         assertThat(done).containsExactly("refused");
@@ -90,7 +88,7 @@ class GroupLoopTest {
     @Test
     void stoppedGroupIsStillInspected() {
         var inspect = new GroupEvent.Inspect(() -> {});
-        loop.stop(null);
+        inbox.stop(null);
         post(inspect);
 
         assertThat(member.events).containsExactly(inspect);
@@ -98,10 +96,10 @@ class GroupLoopTest {
 
     @Test
     void callIsRefusedAlthoughTheNodeLoopHasClosed() {
-        loop.stop(null);
+        inbox.stop(null);
         run();
         member.nodeLoop.close();
-        loop.post(call);
+        inbox.post(call);
 
         assertThat(done).containsExactly("refused");
     }
@@ -109,11 +107,11 @@ class GroupLoopTest {
     @Test
     void firstFailureStopsTheGroup() {
         var bug = new IllegalStateException("a bug in a part");
-        loop.post(() -> {
+        inbox.post(() -> {
             throw bug;
         });
         run();
-        loop.fail(new IOException("later"));
+        inbox.fail(new IOException("later"));
         run();
 
         assertThat(member.failures).containsExactly(bug);
@@ -121,7 +119,7 @@ class GroupLoopTest {
     }
 
     private void post(GroupEvent event) {
-        loop.post(event);
+        inbox.post(event);
         run();
     }
 
