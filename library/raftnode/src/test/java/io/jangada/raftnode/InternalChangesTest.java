@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,35 @@ class InternalChangesTest {
         assertThat(members(1).learners()).containsExactly(4L);
 
         hosts.lead(2, 1);
+
+        hosts.cluster.await(() -> members(1).voters().contains(4L), "the promotion");
+    }
+
+    /** In its first term, the leader measures the learner against entries that the next leader then removes. */
+    @Test
+    void leaderThatReturnsDoesNotWaitForEntriesThatItHasLost() throws IOException {
+        addLearner(4);
+        hosts.pause();
+        join(4);
+        internals(1).intendVoters(Set.of(4L));
+        hosts.cluster.await(() -> hosts.node(4, 1).status().applied() > 0, "the snapshot");
+        for (long minority : List.of(1L, 4L)) {
+            for (long other : List.of(2L, 3L)) {
+                hosts.cluster.hub.cut(minority, other);
+                hosts.cluster.hub.cut(other, minority);
+            }
+        }
+        for (int i = 0; i < 50; i++) {
+            var _ = hosts.node(1, 1).propose(Journal.line("lost"));
+        }
+        hosts.pause();
+        assertThat(members(1).learners()).containsExactly(4L);
+        hosts.cluster.hub.heal();
+        hosts.cluster.hub.isolate(4);
+        hosts.pause();
+
+        hosts.lead(1, 1);
+        hosts.cluster.hub.heal();
 
         hosts.cluster.await(() -> members(1).voters().contains(4L), "the promotion");
     }

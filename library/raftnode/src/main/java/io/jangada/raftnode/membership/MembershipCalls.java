@@ -271,6 +271,7 @@ public final class MembershipCalls implements GroupPart {
 
     @Override
     public void leaderChanged(long leader) {
+        promotions.leaderChanged();
         advance();
     }
 

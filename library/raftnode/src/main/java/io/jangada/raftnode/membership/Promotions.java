@@ -29,6 +29,11 @@ final class Promotions {
         voters = intendedVoters;
     }
 
+    /** The next leader may remove the entries that a round waits for. */
+    void leaderChanged() {
+        rounds.clear();
+    }
+
     /** The learners that are meant to vote; none unless this member leads. */
     List<Long> waiting() {
         return voters.isEmpty() || !group.leads()
