@@ -2,8 +2,10 @@
 package io.jangada.raftnode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.raftnode.storage.SetAside;
+import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.MemoryDisk;
 import io.jangada.wal.disk.Tear;
 import java.io.IOException;
@@ -71,14 +73,8 @@ class CrashContractTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void anInterruptedRestoreIsRepeatedOrRepaired(boolean hasFiles, boolean hasMark)
             throws IOException {
-        DiskGroup group = group(hasFiles);
+        DiskGroup group = interruptRestore(hasFiles);
         DiskGroup.Peer receiver = group.lagging;
-        receiver.journal.beforeRestore = receiver.disk::crash;
-        group.hub.heal();
-        group.await(receiver.disk::isCrashed);
-        receiver.kill();
-        receiver.disk.restart(Tear.LOSE_ALL);
-        assertThat(receiver.disk.list(MARKS)).hasSize(1);
         if (!hasMark) {
             receiver.disk.vanish(MARKS.resolve(receiver.disk.list(MARKS).getFirst()));
         }
@@ -90,6 +86,49 @@ class CrashContractTest {
         assertThat(SetAside.in(receiver.disk, Path.of("/member/snap")).list())
                 .extracting(SetAside.Folder::reason)
                 .containsExactly(hasMark ? "replaced" : "repair");
+    }
+
+    @Test
+    void restoreWithoutSpaceForACopyWaitsForARepair() throws IOException {
+        DiskGroup group = interruptRestore(false);
+        DiskGroup.Peer receiver = group.lagging;
+        receiver.disk.capacityBytes(SnapshotStore.LOG_RESERVE_BYTES);
+
+        assertThat(startReportsALoss(receiver, Tear.LOSE_ALL)).isTrue();
+
+        assertThat(receiver.journal.lines).containsExactly("a");
+        receiver.disk.capacityBytes(1L << 30);
+        group.catchUp();
+    }
+
+    @Test
+    void restoreThatAlwaysFailsLeavesOneCopy() throws IOException {
+        DiskGroup.Peer receiver = interruptRestore(false).lagging;
+
+        receiver.journals = disk -> {
+            DiskJournal journal = new DiskJournal(disk);
+            journal.beforeRestore = receiver.disk::crash;
+            return journal;
+        };
+        for (int start = 0; start < 3; start++) {
+            assertThatIOException().isThrownBy(receiver::start);
+            receiver.kill();
+            receiver.disk.restart(Tear.LOSE_ALL);
+        }
+
+        assertThat(SetAside.in(receiver.disk, Path.of("/member/snap")).list()).hasSize(1);
+    }
+
+    private static DiskGroup interruptRestore(boolean hasFiles) throws IOException {
+        DiskGroup group = group(hasFiles);
+        DiskGroup.Peer receiver = group.lagging;
+        receiver.journal.beforeRestore = receiver.disk::crash;
+        group.hub.heal();
+        group.await(receiver.disk::isCrashed);
+        receiver.kill();
+        receiver.disk.restart(Tear.LOSE_ALL);
+        assertThat(receiver.disk.list(MARKS)).hasSize(1);
+        return group;
     }
 
     @Tag("thorough")

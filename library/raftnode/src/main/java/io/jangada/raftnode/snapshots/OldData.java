@@ -8,6 +8,7 @@ import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.protocol.internal.LogMatching;
 import io.jangada.raftnode.storage.SetAside;
+import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import io.jangada.wal.StoredGroup;
@@ -51,7 +52,7 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
     private static final long PAGE_BYTES = 4 << 20;
     private static final long SEGMENT_BYTES_MIN = 16 << 10;
 
-    /** Writes copies into a draft. Returns false if it has nothing to copy. */
+    /** Writes copies into a draft. Returns false if the draft is not needed. */
     private interface Copies {
         boolean writeTo(Path draft) throws IOException;
     }
@@ -79,20 +80,38 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
         return hasCopies || hasMoved ? Optional.of(folder) : Optional.empty();
     }
 
-    /** Copies only the state in the storage of {@code machine}, for a start that repeats a restore. Blocks. */
+    /**
+     * Copies only the state in the storage of {@code machine}, for a start that repeats a restore. If the restore keeps failing, one copy stays.
+     * Blocks.
+     *
+     * @throws DiskFullException as {@link #setAside} does
+     */
     void setAsideState(StateMachine<?> machine) throws IOException {
-        SetAside.Folder folder = directory.setAside().newFolder(log.group(),
-                SetAside.Reason.REPLACED);
+        SetAside aside = directory.setAside();
+        Optional<SetAside.Folder> last = aside.list().reversed().stream()
+                .filter(one -> one.group() == log.group()).findFirst();
+        SetAside.Folder folder = aside.newFolder(log.group(), SetAside.Reason.REPLACED);
         try (StateSnapshot state = machine.snapshot()) {
-            fill(folder, draft -> copyTo(draft, false, state));
-        } catch (DiskFullException full) {
-            throw new IOException("group " + log.group()
-                    + " must repeat an interrupted restore, but cannot first copy its state machine's data: "
-                    + full.getMessage()
-                    + ". Free disk space, or move the state machine's storage away", full);
+            if (fill(folder, draft -> {
+                SnapshotFile copy = copyState(state, draft.resolve("snap"));
+                return last.isEmpty() || !hasEqual(last.get(), copy);
+            })) {
+                LOGGER.log(Level.WARNING,
+                        folder.announce(
+                                "the state machine's data, to repeat an interrupted restore"));
+            }
         }
-        LOGGER.log(Level.WARNING,
-                folder.announce("the state machine's data, to repeat an interrupted restore"));
+    }
+
+    private boolean hasEqual(SetAside.Folder folder, SnapshotFile copy) throws IOException {
+        Path snapshots = folder.path().resolve("snap");
+        if (!disk().exists(snapshots.resolve(copy.path().getFileName()))) {
+            return false;
+        }
+        try (SnapshotStore store = SnapshotStore.open(disk(), snapshots, identity, 1)) {
+            return store.newest(log.group(), copy.id()::equals)
+                    .filter(file -> file.contentId() == copy.contentId()).isPresent();
+        }
     }
 
     /** Returns whether {@code folder} exists afterwards. */
@@ -147,7 +166,7 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
         }
     }
 
-    private void copyState(StateSnapshot state, Path target) throws IOException {
+    private SnapshotFile copyState(StateSnapshot state, Path target) throws IOException {
         AppliedState at = state.at();
         try (SnapshotStore store = SnapshotStore.open(disk(), target, identity, 1);
                 SnapshotWriter file = store.begin(log.group(), at.last(), at.confState(),
@@ -159,7 +178,7 @@ public record OldData(SnapshotDirectory directory, StoredGroup log, WalIdentity 
                     file.write(bytes, from, count);
                 }
             });
-            file.commit();
+            return file.commit();
         }
     }
 

@@ -18,6 +18,7 @@ import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotStore.Listed;
 import io.jangada.wal.StoredGroup;
+import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a group's log with its snapshots, its saves and the application's data, and decides how the group starts. The check loads and
- * deletes nothing. It only renames a corrupt stream.
+ * deletes nothing. It only renames a corrupt stream, and copies data that a restore would replace.
  *
  * <p>The log is the authority: a snapshot never replaces it, and counts only if the log has its last entry. The first row that applies decides:
  *
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * a state or a save that contradicts the log                      refuses to start, or waits if it has a loss
  * a state, a save or a snapshot of its own beyond the log         waits: its log is lost or outdated
  * data before the log's start, and no unfinished restore          waits: that storage is outdated or foreign
- * data before the log's start, and an unfinished restore          copies the data aside, and repeats the restore
+ * data before the log's start, and an unfinished restore          repeats the restore after a copy; waits without space
  * a snapshot whose last entry the log has                         restores it
  * a log that begins after a state that is missing                 waits
  * a log that begins empty                                         replays it
@@ -269,11 +270,14 @@ public final class StartCheck {
             return besideOtherStorage(held, "has only applied entries up to " + held.last()
                     + ". Its storage is an older copy, or belongs to another history");
         }
-        OldData oldData = host.oldData();
-        return StartPlan.resume(snapshot.at(), () -> {
-            oldData.setAsideState(machine);
-            loader.restore(snapshot);
-        });
+        try {
+            host.oldData().setAsideState(machine);
+        } catch (DiskFullException full) {
+            return besideOtherStorage(held, "has only applied entries up to " + held.last()
+                    + ". The host cannot copy that data, to repeat an interrupted restore: "
+                    + full.getMessage());
+        }
+        return StartPlan.resume(snapshot.at(), () -> loader.restore(snapshot));
     }
 
     private StartPlan fromLogAlone(AppliedState held) throws IOException {
