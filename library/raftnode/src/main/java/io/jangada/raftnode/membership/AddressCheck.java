@@ -7,7 +7,6 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.Peers;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.Collections;
 import java.util.List;

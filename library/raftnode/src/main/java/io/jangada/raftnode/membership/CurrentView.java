@@ -3,7 +3,6 @@ package io.jangada.raftnode.membership;
 
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ReadResult;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -12,7 +12,6 @@ import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.state.Group;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -22,7 +22,6 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -17,7 +17,6 @@ import io.jangada.raftnode.membership.AddressCheck.Claim;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,6 @@
 package io.jangada.raftnode.membership;
 
 import io.jangada.raftnode.peers.Peers;
-import io.jangada.raftnode.state.MembershipStep;
 import io.jangada.raftnode.state.MembershipView;
 import java.util.function.Predicate;
 

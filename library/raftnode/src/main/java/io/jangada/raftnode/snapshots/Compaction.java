@@ -12,7 +12,6 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotMark;
 import java.io.InterruptedIOException;

@@ -3,7 +3,6 @@ package io.jangada.raftnode.snapshots;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.internal.Framing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

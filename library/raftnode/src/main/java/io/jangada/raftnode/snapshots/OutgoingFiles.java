@@ -6,7 +6,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateSnapshot;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.disk.DiskFile;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -10,7 +10,6 @@ import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.Inbox;
-import io.jangada.raftnode.state.SendableSnapshot;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -11,7 +11,6 @@ import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.state.Bindings;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.Inbox;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.SnapshotWriter;
 import java.io.IOException;

@@ -25,7 +25,6 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.ReceivedSnapshot;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.raftnode.status.internal.MemberProblem;
 import io.jangada.wal.SnapshotStore;
 import io.jangada.wal.disk.DiskFullException;

@@ -6,7 +6,6 @@ import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.state.ReceivedSnapshot;
-import io.jangada.raftnode.state.SendableSnapshot;
 import io.jangada.wal.SnapshotFile;
 import io.jangada.wal.SnapshotStore;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.state;
+package io.jangada.raftnode.snapshots;
 
 import io.jangada.network.SnapshotSource;
 import io.jangada.raftnode.AppliedState;
 import java.io.IOException;
 
 /** A snapshot that this member can send to others. */
-public interface SendableSnapshot {
+interface SendableSnapshot {
 
     /** The position of its state. */
     AppliedState at();

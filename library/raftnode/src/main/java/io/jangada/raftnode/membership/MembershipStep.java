@@ -1,10 +1,11 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.raftnode.state;
+package io.jangada.raftnode.membership;
 
 import io.jangada.raftnode.ChangeResult;
+import io.jangada.raftnode.state.MembershipView;
 
 /** A step of a call of {@code Membership}. Belongs to the node loop. */
-public interface MembershipStep {
+interface MembershipStep {
     /** The result of checking a step. */
     sealed interface Verdict {
         /** The step is done, and the next one begins. */
