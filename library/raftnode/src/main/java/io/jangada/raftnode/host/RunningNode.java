@@ -181,8 +181,7 @@ public final class RunningNode<R> {
                 comparisons::snapshotTaken);
         var leadership = new Leadership(group, inbox, sleep);
         var membership = new MembershipCalls(group, inbox, proposals, leadership.handOver(),
-                others.known(), others.questions(), reads::readIndex,
-                compaction::obstacleToSending);
+                others.known(), others.questions(), reads, compaction);
         sessions = new SessionProposals<>(group, proposals, setup, losses.introductions().clocks(),
                 loops.bursts());
         ownSession = new OwnSession(group, inbox, sessions, loops.clock());

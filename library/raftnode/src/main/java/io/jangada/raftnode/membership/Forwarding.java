@@ -6,7 +6,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
-import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
@@ -32,18 +31,21 @@ final class Forwarding implements MembershipStep {
     /** Advances the call. Any thread. */
     private final Runnable resume;
     private final Questions questions;
+    private final Patience grace;
     private @Nullable CompletableFuture<AskResult> asked;
     private long leader;
     private long term;
     /** This member's commit index when it sent the call. */
     private long sentIndex;
-    private long lastTick = Long.MAX_VALUE;
 
-    Forwarding(ChangeRequest change, Group group, Questions questions, Runnable resume) {
+    /** @param grace how long the call waits after a change of the leader, or for this member to apply the change */
+    Forwarding(ChangeRequest change, Group group, Questions questions, Runnable resume,
+            Patience grace) {
         this.change = change;
         this.group = group;
         this.resume = resume;
         this.questions = questions;
+        this.grace = grace;
     }
 
     @Override
@@ -61,7 +63,7 @@ final class Forwarding implements MembershipStep {
         return switch (asked.getNow(null)) {
             case null -> await(view, asked);
             case AskResult.Refused() -> MembershipSteps.notLeader(view);
-            case AskResult.Unknown() -> unknown(view);
+            case AskResult.Unknown() -> MembershipSteps.unknown(view);
             case AskResult.Answered(Bytes body) -> answered(view, ChangeAnswer.decode(body));
         };
     }
@@ -89,10 +91,10 @@ final class Forwarding implements MembershipStep {
             return new Verdict.End(new ChangeResult.Done(view.config().toConfState()));
         }
         if (view.leader() == leader && group.status().term() == term) {
-            lastTick = Long.MAX_VALUE;
-        } else if (hasWaited(view)) { // Not at once: a leader that leaves hands over, and then finishes the call.
+            grace.reset();
+        } else if (!grace.lasts(view)) { // Not at once: a leader that leaves hands over, and then finishes the call.
             answer.complete(new AskResult.Unknown());
-            return unknown(view);
+            return MembershipSteps.unknown(view);
         }
         return MembershipSteps.WAIT;
     }
@@ -100,10 +102,10 @@ final class Forwarding implements MembershipStep {
     /* The caller should see its change on this member. A member that has left may never get the last entry. */
     private Verdict answered(MembershipView view, ChangeAnswer answer) {
         if (answer.result() instanceof ChangeResult.Unknown) {
-            return unknown(view);
+            return MembershipSteps.unknown(view);
         }
         boolean lags = group.status().membership().index() < answer.index() && !hasLeft(view);
-        return lags && !hasWaited(view) ? MembershipSteps.WAIT : new Verdict.End(answer.result());
+        return lags && grace.lasts(view) ? MembershipSteps.WAIT : new Verdict.End(answer.result());
     }
 
     /* A member that lags may apply an earlier removal, after which it has returned. */
@@ -111,16 +113,5 @@ final class Forwarding implements MembershipStep {
         return change.leaving() == view.member() && view.isRemoved()
                 && (view.isMember(view.member())
                         || group.status().membership().index() > sentIndex);
-    }
-
-    /** Whether a proposal timeout has passed since the first call. */
-    private boolean hasWaited(MembershipView view) {
-        lastTick = Math.min(lastTick,
-                view.nowTick() + group.ticksIn(group.config().proposalTimeout().toNanos()));
-        return view.nowTick() >= lastTick;
-    }
-
-    private static Verdict unknown(MembershipView view) {
-        return new Verdict.End(new ChangeResult.Unknown(UnknownCause.TIMED_OUT, view.leader()));
     }
 }

@@ -3,13 +3,8 @@ package io.jangada.raftnode.membership;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.Status;
-import io.jangada.raft.model.ConfChange;
-import io.jangada.raft.quorum.IdSet;
 import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
-import io.jangada.raftnode.Member;
-import io.jangada.raftnode.MembershipResult;
-import io.jangada.raftnode.ReadResult;
 import io.jangada.raftnode.UnknownCause;
 import io.jangada.raftnode.leadership.HandOver;
 import io.jangada.raftnode.loops.GuardedFuture;
@@ -18,29 +13,26 @@ import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.protocol.internal.ChangeAnswer;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
+import io.jangada.raftnode.reads.Reads;
+import io.jangada.raftnode.snapshots.Compaction;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.MembershipView;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls of {@code Membership}, and makes their steps. A call runs its steps one after the other. This member's application makes
+ * Runs the calls of {@code Membership}. A call runs its steps one after the other. This member's application makes
  * one call at a time, and only one call at a time changes the voters. Other calls of peers run beside those, so a peer can remove or correct a
- * learner for which the leader waits. Any thread may make steps and begin a call; the rest belongs to the node loop.
+ * learner for which the leader waits. Any thread may begin a call; the rest belongs to the node loop.
  */
 public final class MembershipCalls implements GroupPart {
     /** The greatest number of open calls; further ones are refused. */
@@ -51,44 +43,29 @@ public final class MembershipCalls implements GroupPart {
 
     private final Group group;
     private final Inbox inbox;
-    private final Proposals<?> proposals;
-    private final HandOver handOver;
-    private final Peers peers;
-    private final Questions questions;
-    private final Supplier<CompletableFuture<ReadResult>> readIndex;
-    /** Why this member cannot send a snapshot now. */
-    private final Supplier<Optional<String>> snapshotObstacle;
+    private final MembershipSteps steps;
     private final Promotions promotions;
     private final List<OpenCall> open = new ArrayList<>();
     /** The result of the last call that has begun to change the voters. */
     private @Nullable CompletableFuture<ChangeResult> voterChange;
 
     public MembershipCalls(Group group, Inbox inbox, Proposals<?> proposals, HandOver handOver,
-            Peers peers, Questions questions, Supplier<CompletableFuture<ReadResult>> readIndex,
-            Supplier<Optional<String>> snapshotObstacle) {
+            Peers peers, Questions questions, Reads reads, Compaction compaction) {
         this.group = group;
         this.inbox = inbox;
-        this.proposals = proposals;
-        this.handOver = handOver;
-        this.peers = peers;
-        this.questions = questions;
-        this.readIndex = readIndex;
-        this.snapshotObstacle = snapshotObstacle;
+        steps = new MembershipSteps(group, proposals, handOver, peers, questions, reads, compaction,
+                () -> inbox.post(this::advance));
         promotions = new Promotions(group);
     }
 
     /** Begins a call of this member's application. */
     public CompletableFuture<ChangeResult> begin(ChangeRequest change) {
-        CompletableFuture<ChangeResult> result = new GuardedFuture<>();
-        post(new OpenCall(new ArrayDeque<>(plans(result).ofOwn(change)), true, result));
-        return result;
+        return post(plans -> plans.ofOwn(change), true);
     }
 
     /** Begins a removal on the leader, even if the remaining voters have no quorum. */
     public CompletableFuture<ChangeResult> removeUnchecked(long id) {
-        CompletableFuture<ChangeResult> result = new GuardedFuture<>();
-        post(new OpenCall(new ArrayDeque<>(plans(result).ofUncheckedRemoval(id)), true, result));
-        return result;
+        return post(plans -> plans.ofUncheckedRemoval(id), true);
     }
 
     /** While this member leads, it promotes each learner among {@code voters} that has caught up. Replaces the earlier set. */
@@ -98,19 +75,18 @@ public final class MembershipCalls implements GroupPart {
 
     /** Begins a call that a peer has forwarded. */
     public CompletableFuture<ChangeAnswer> answer(ChangeRequest change) {
+        return post(plans -> plans.ofForwarded(change), false)
+                .thenApply(end -> new ChangeAnswer(group.status().membership().index(), end));
+    }
+
+    private CompletableFuture<ChangeResult> post(
+            Function<MembershipPlans, List<MembershipStep>> plan, boolean isOwn) {
         CompletableFuture<ChangeResult> result = new GuardedFuture<>();
-        post(new OpenCall(new ArrayDeque<>(plans(result).ofForwarded(change)), false, result));
-        return result.thenApply(end -> new ChangeAnswer(group.status().membership().index(), end));
-    }
-
-    private void post(OpenCall call) {
-        inbox.post(new GroupEvent.Call(() -> begin(call), () -> call.result().complete(
+        var plans = new MembershipPlans(steps, steps.exclusive(() -> maybeGiveTurn(result)));
+        var call = new OpenCall(new ArrayDeque<>(plan.apply(plans)), isOwn, result);
+        inbox.post(new GroupEvent.Call(() -> begin(call), () -> result.complete(
                 new ChangeResult.Refused(ChangeRefusal.STOPPED, 0, DropReason.STOPPED.name()))));
-    }
-
-    private MembershipPlans plans(CompletableFuture<ChangeResult> call) {
-        return new MembershipPlans(this, peers, new MembershipSteps.Exclusive(
-                () -> maybeGiveTurn(call), group.config().electionTimeoutTicks()));
+        return result;
     }
 
     /** Lets {@code call} change the voters, unless another call does so. */
@@ -120,74 +96,6 @@ public final class MembershipCalls implements GroupPart {
             voterChange = call;
         }
         return isFree;
-    }
-
-    MembershipStep routed(ChangeRequest change, Predicate<MembershipView> waitsForLeader) {
-        return new Routing(peers, waitsForLeader, currentView(),
-                new Forwarding(change, group, questions, this::resume), proposalTimeoutTicks());
-    }
-
-    MembershipStep currentView() {
-        return new CurrentView(readIndex, this::resume);
-    }
-
-    MembershipStep addressChecked(Member member, AddressCheck.Claim claim) {
-        return new AddressCheck(member, claim, peers, this::resume);
-    }
-
-    /** A step that passes {@code guard}, and proposes the change that {@code change} returns, if any. */
-    MembershipStep propose(MembershipStep guard,
-            Function<MembershipView, Optional<ConfChange>> change) {
-        MembershipStep entitled = view -> view.leads()
-                ? guard.advance(view)
-                : MembershipSteps.notLeader(view);
-        return new MembershipSteps.Change(entitled, change, this::propose,
-                group.config().electionTimeoutTicks());
-    }
-
-    private CompletableFuture<MembershipResult> propose(ConfChange change, MembershipView view) {
-        CompletableFuture<MembershipResult> result = new CompletableFuture<>();
-        if (view.leads()) {
-            proposals.proposeAsLeader(change, result);
-        } else {
-            proposals.propose(change, result);
-        }
-        var _ = result.thenRun(this::resume);
-        return result;
-    }
-
-    MembershipStep caughtUp(Member member, Duration within) {
-        return caughtUp(member.id(), within,
-                member.addresses().isEmpty() ? "" : " at the address " + member.addresses());
-    }
-
-    private MembershipStep caughtUp(long id, Duration within, String place) {
-        return new MembershipSteps.CaughtUp(id, group.config().electionTimeoutTicks(),
-                group.ticksIn(within.toNanos()), "within " + within.toMillis() + " ms" + place,
-                snapshotObstacle);
-    }
-
-    /** A step that gives the member an election timeout to catch up. */
-    MembershipStep caughtUp(long id) {
-        return caughtUp(id,
-                group.config().tick().multipliedBy(group.config().electionTimeoutTicks()), "");
-    }
-
-    MembershipStep quorumKept(UnaryOperator<IdSet> votersToCome) {
-        return new MembershipSteps.QuorumKept(votersToCome, group.config().electionTimeoutTicks(),
-                group.node());
-    }
-
-    MembershipStep settled() {
-        return new MembershipSteps.Settled(proposalTimeoutTicks());
-    }
-
-    private long proposalTimeoutTicks() {
-        return group.ticksIn(group.config().proposalTimeout().toNanos());
-    }
-
-    MembershipStep handedOver() {
-        return new MembershipSteps.HandedOver(handOver);
     }
 
     private void begin(OpenCall call) {
@@ -207,11 +115,6 @@ public final class MembershipCalls implements GroupPart {
     private void refuse(OpenCall call, String explanation) {
         call.result().complete(new ChangeResult.Refused(ChangeRefusal.CHANGE_IN_PROGRESS,
                 group.status().leader(), explanation));
-    }
-
-    /** Lets the node loop {@link #advance}, because a step has its answer. Any thread. */
-    private void resume() {
-        inbox.post(this::advance);
     }
 
     /** Continues the open calls, once the core has taken all that waits for it. Call it after an event for which they may be waiting. */

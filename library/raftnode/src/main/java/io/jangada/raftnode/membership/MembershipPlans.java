@@ -14,7 +14,6 @@ import io.jangada.raftnode.ChangeRefusal;
 import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.membership.AddressCheck.Claim;
-import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.MembershipView;
@@ -30,31 +29,31 @@ import java.util.stream.Stream;
  *
  * @param exclusive keeps other calls from changing the voters until this one ends
  */
-record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclusive) {
+record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
     List<MembershipStep> ofOwn(ChangeRequest change) {
-        MembershipStep routed = calls.routed(change, view -> change.verb().hasAttachment()
+        MembershipStep routed = steps.routed(change, view -> change.verb().hasAttachment()
                 || (change.verb() == ChangeRequest.Verb.REMOVE
                         && view.config().learners().contains(change.leaving())));
         // This host shows a new address only once it has found the member there.
         return change.verb() == ChangeRequest.Verb.UPDATE
                 ? of(change, when(view -> !view.leads(),
-                        calls.addressChecked(change.member(), Claim.ANNOUNCED)), routed)
+                        steps.addressChecked(change.member(), Claim.ANNOUNCED)), routed)
                 : of(change, routed);
     }
 
     /** Only a leader begins a forwarded call, so two members that take each other for the leader make no loop. */
     List<MembershipStep> ofForwarded(ChangeRequest change) {
-        return of(change, together(onLeader(), calls.currentView()));
+        return of(change, together(onLeader(), steps.currentView()));
     }
 
     /** Removes a member without a look at the quorum. A leader that leaves steps down, and its successor makes the last step. */
     List<MembershipStep> ofUncheckedRemoval(long id) {
-        return List.of(together(onLeader(), calls.currentView()), known(id),
+        return List.of(together(onLeader(), steps.currentView()), known(id),
                 removal(id, () -> exclusive));
     }
 
     private List<MembershipStep> of(ChangeRequest change, MembershipStep... first) {
-        List<MembershipStep> steps = switch (change.verb()) {
+        List<MembershipStep> rest = switch (change.verb()) {
             case ADD_LEARNER -> addLearner(change.member(), change.attachment());
             case UPDATE -> update(change.member(), change.attachment());
             case ADD_VOTER -> addVoter(change.member(), change.within());
@@ -63,28 +62,28 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
             case REPLACE -> replace(change.leaving(), change.member(), change.within());
             case MOVE -> move(change);
         };
-        return Stream.concat(Stream.of(first), steps.stream()).toList();
+        return Stream.concat(Stream.of(first), rest.stream()).toList();
     }
 
     private List<MembershipStep> addLearner(Member member, Bytes attachment) {
         MembershipStep isNew = unlessThere(member, view -> view.config().isVoter(member.id())
                 || (view.isLearner(member.id()) && !hasOtherAddress(member)));
         return List.of(isNew, present(member), asLearner(isNew, member, attachment),
-                calls.settled());
+                steps.settled());
     }
 
     private List<MembershipStep> update(Member member, Bytes attachment) {
         ConfChange update = change(ConfChangeType.UPDATE_NODE, member, attachment);
-        return List.of(known(member.id()), calls.addressChecked(member, Claim.ANNOUNCED),
-                calls.propose(known(member.id()), _ -> Optional.of(update)));
+        return List.of(known(member.id()), steps.addressChecked(member, Claim.ANNOUNCED),
+                steps.propose(known(member.id()), _ -> Optional.of(update)));
     }
 
     private List<MembershipStep> addVoter(Member member, Duration within) {
         return List.of(exclusive,
                 unlessThere(member, view -> view.config().isVoter(member.id())),
-                present(member), asLearner(onLeader(), member, Bytes.EMPTY), calls.settled(),
-                calls.caughtUp(member, within), present(member),
-                promotion(member.id(), List.of(member)), calls.settled());
+                present(member), asLearner(onLeader(), member, Bytes.EMPTY), steps.settled(),
+                steps.caughtUp(member, within), present(member),
+                promotion(member.id(), List.of(member)), steps.settled());
     }
 
     private List<MembershipStep> promote(long id) {
@@ -92,14 +91,14 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 check(view -> view.config().isVoter(id)
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, id)
                         : unlessMember(view, id)),
-                calls.caughtUp(id), promotion(id, List.of()), calls.settled());
+                steps.caughtUp(id), promotion(id, List.of()), steps.settled());
     }
 
     private List<MembershipStep> remove(long id) {
         Predicate<MembershipView> votesHere = view -> id == view.member()
                 && view.config().isVoter(id);
         return List.of(known(id), when(votesHere, quorumWithout(id)),
-                when(votesHere, calls.handedOver()), removal(id), calls.settled());
+                when(votesHere, steps.handedOver()), removal(id), steps.settled());
     }
 
     private List<MembershipStep> replace(long dead, Member member, Duration within) {
@@ -108,10 +107,10 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
                 check(view -> view.member() == dead
                         ? refusal(view, ChangeRefusal.LEADS, dead)
                         : Optional.empty()),
-                present(member), asLearner(onLeader(), member, Bytes.EMPTY), calls.settled(),
-                calls.caughtUp(member, within), present(member),
-                swap(dead, member), calls.settled(),
-                removal(dead), calls.settled());
+                present(member), asLearner(onLeader(), member, Bytes.EMPTY), steps.settled(),
+                steps.caughtUp(member, within), present(member),
+                swap(dead, member), steps.settled(),
+                removal(dead), steps.settled());
     }
 
     private List<MembershipStep> move(ChangeRequest change) {
@@ -120,24 +119,24 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         Predicate<MembershipView> oldVotes = view -> view.config().isVoter(from);
         Predicate<MembershipView> newWaits = view -> !view.config().isVoter(to.id());
         Predicate<MembershipView> leaves = view -> from == view.member();
-        return List.of(exclusive, calls.settled(),
+        return List.of(exclusive, steps.settled(),
                 check(view -> unlessMovable(view, from, to.id())),
                 present(to), when(newWaits, asLearner(onLeader(), to, Bytes.EMPTY)),
-                when(newWaits, calls.caughtUp(to, change.within())), present(to),
+                when(newWaits, steps.caughtUp(to, change.within())), present(to),
                 when(leaves, quorumAfterSwap(from, to)),
                 // The only voter needs a second one to hand over to.
                 when(newWaits.and(view -> view.config().incoming().size() == 1),
                         promotion(to.id(), List.of(to))),
-                calls.settled(),
-                when(leaves, calls.quorumKept(voters -> voters)), when(leaves, calls.handedOver()),
+                steps.settled(),
+                when(leaves, steps.quorumKept(voters -> voters)), when(leaves, steps.handedOver()),
                 when(leaves, passedOn(change)),
-                when(oldVotes.or(newWaits), swap(from, to)), calls.settled(),
-                removal(from), calls.settled());
+                when(oldVotes.or(newWaits), swap(from, to)), steps.settled(),
+                removal(from), steps.settled());
     }
 
     /** If this member no longer leads, lets its successor make the {@code rest} of the call. */
     private MembershipStep passedOn(ChangeRequest rest) {
-        return when(view -> !view.leads(), calls.routed(rest, _ -> true));
+        return when(view -> !view.leads(), steps.routed(rest, _ -> true));
     }
 
     private static MembershipStep known(long id) {
@@ -174,7 +173,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
             if (!isThere.test(view)) {
                 return MembershipSteps.NEXT;
             }
-            Member stored = peers.book().member(member.id());
+            Member stored = steps.peers().book().member(member.id());
             String remedy = member.addresses().isEmpty() || stored.equals(member)
                     ? ""
                     : ". The member has the address " + stored.addresses()
@@ -195,27 +194,27 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
 
     /* Calls check again after the catch-up: a member that starts late tells its real address, and catches up there. */
     private MembershipStep present(Member member) {
-        return calls.addressChecked(member, Claim.PRESENT);
+        return steps.addressChecked(member, Claim.PRESENT);
     }
 
     /** Adds the learner, or corrects its address. */
     private MembershipStep asLearner(MembershipStep guard, Member member, Bytes attachment) {
         ConfChange addition = change(ConfChangeType.ADD_LEARNER_NODE, member, attachment);
         ConfChange correction = change(ConfChangeType.UPDATE_NODE, member, attachment);
-        return calls.propose(guard, view -> view.isMember(member.id())
+        return steps.propose(guard, view -> view.isMember(member.id())
                 ? Optional.of(correction).filter(_ -> hasOtherAddress(member))
                 : Optional.of(addition));
     }
 
     private boolean hasOtherAddress(Member member) {
         return !member.addresses().isEmpty()
-                && !member.addresses().equals(peers.addresses(member.id()).current());
+                && !member.addresses().equals(steps.peers().addresses(member.id()).current());
     }
 
     /** A repair may have promoted the member while this call waited. */
     private MembershipStep promotion(long id, List<Member> addresses) {
         ConfChange promotion = joint(List.of(single(ConfChangeType.ADD_NODE, id)), addresses);
-        return calls.propose(together(known(id), calls.quorumKept(voters -> voters.with(id))),
+        return steps.propose(together(known(id), steps.quorumKept(voters -> voters.with(id))),
                 view -> Optional.of(promotion)
                         .filter(_ -> !view.config().incoming().contains(id)));
     }
@@ -224,17 +223,17 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
         ConfChange swap = joint(List.of(single(ConfChangeType.ADD_LEARNER_NODE, from),
                 single(ConfChangeType.ADD_NODE, to.id())),
                 List.of(to));
-        return calls.propose(
+        return steps.propose(
                 together(known(from), known(to.id()), quorumAfterSwap(from, to)),
                 _ -> Optional.of(swap));
     }
 
     private MembershipStep quorumAfterSwap(long from, Member to) {
-        return calls.quorumKept(voters -> voters.without(from).with(to.id()));
+        return steps.quorumKept(voters -> voters.without(from).with(to.id()));
     }
 
     private MembershipStep quorumWithout(long id) {
-        return together(exclusive, calls.quorumKept(voters -> voters.without(id)));
+        return together(exclusive, steps.quorumKept(voters -> voters.without(id)));
     }
 
     private MembershipStep removal(long id) {
@@ -254,7 +253,7 @@ record MembershipPlans(MembershipCalls calls, Peers peers, MembershipStep exclus
     /** Demotes a voter, or removes a learner. */
     private MembershipStep stepOut(long id, MembershipStep demotionGuard) {
         Predicate<MembershipView> votes = view -> view.config().incoming().contains(id);
-        MembershipStep change = calls.propose(
+        MembershipStep change = steps.propose(
                 view -> votes.test(view) ? demotionGuard.advance(view) : MembershipSteps.NEXT,
                 view -> Optional.of(simple(single(votes.test(view)
                         ? ConfChangeType.ADD_LEARNER_NODE

@@ -5,14 +5,11 @@
  * <ul>
  * <li>A follower forwards the whole call to the leader, because its own member list may be stale. With a stale list, it could add an
  *     existing voter as a learner, which would demote that voter. A member that is not the leader refuses a forwarded call.
- * <li>The leader first makes a linearizable read ({@link CurrentView}), and validates each step again just before it proposes it. It drops
+ * <li>The leader first makes a linearizable read ({@link MembershipSteps#currentView}), and validates each step again just before it proposes it. It drops
  *     the step if the leader or the membership has changed since, through a concurrent call or a repair.
  * <li>A leader that must remove itself first transfers leadership, and then forwards the call to its successor. If a leader loses
  *     leadership for any other reason, it forwards its unfinished removals, but no other calls.
  * </ul>
- *
- * <p>Under a leader before protocol version 6, a follower or former leader proposes some steps itself ({@link Routing}). It first makes a
- * linearizable read, but can still miss a change that commits after that read.
  */
 @NullMarked
 package io.jangada.raftnode.membership;
