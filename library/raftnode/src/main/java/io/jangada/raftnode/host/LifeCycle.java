@@ -57,8 +57,8 @@ public final class LifeCycle {
     /** How long a call waits for the last tasks of a stopped group. */
     private static final long REST_SECONDS = 10;
 
+    private final OpenHost host;
     private final HostSettings settings;
-    private final HostNetwork transport;
     private final GroupRegistry groups;
     private final GroupData data;
     private final GroupCreation creation;
@@ -68,7 +68,6 @@ public final class LifeCycle {
     private final Introductions introductions;
     private final LogBursts bursts;
     private final WorkCount fileTasks;
-    private final Assembly assembly;
     private final GroupLocks locks = new GroupLocks();
     /** The groups for which the log may still buffer records: they have run, or a call has failed. */
     private final Set<Long> unsettled = ConcurrentHashMap.newKeySet();
@@ -78,28 +77,21 @@ public final class LifeCycle {
     /** See {@code HostedGroup}. */
     public record Listed(long group, int generation, List<Member> members, boolean isRunning) {}
 
-    /** Makes the parts of a group. See the constructor of {@link RunningNode}. */
-    interface Assembly {
-        <R> RunningNode<R> of(GroupConfig config, StateMachine<R> machine, Agreement agreement,
-                FounderCheck.Choice choice, boolean isStateInSnapshot) throws IOException;
-    }
-
-    LifeCycle(HostSettings settings, HostNetwork transport, GroupRegistry groups,
-            GroupCreation creation, LogStart logStart, NewDirectory newDirectory, Peers peers,
-            Introductions introductions, LogBursts bursts, WorkCount fileTasks,
-            Assembly assembly) {
-        this.settings = settings;
-        this.transport = transport;
+    /** The {@code host} must have its settings and its peers by now. */
+    LifeCycle(OpenHost host, GroupRegistry groups, GroupCreation creation, LogStart logStart,
+            NewDirectory newDirectory, Introductions introductions, LogBursts bursts,
+            WorkCount fileTasks) {
+        this.host = host;
+        settings = host.settings();
         this.groups = groups;
         this.data = creation.data();
         this.creation = creation;
         this.logStart = logStart;
         this.newDirectory = newDirectory;
-        this.peers = peers;
+        peers = host.knownPeers();
         this.bursts = bursts;
         this.introductions = introductions;
         this.fileTasks = fileTasks;
-        this.assembly = assembly;
     }
 
     GroupData data() {
@@ -163,7 +155,7 @@ public final class LifeCycle {
     }
 
     private void check(GroupConfig config) {
-        ConfigChecks.check(config, settings.memberId(), transport.network(),
+        ConfigChecks.check(config, settings.memberId(), host.network(),
                 settings.wal().recordBytesMax());
     }
 
@@ -281,10 +273,10 @@ public final class LifeCycle {
         maybeAwaitAnswers(config, OptionalLong.empty());
         FounderCheck.Choice choice = logStart.prepare(config);
         if (settings.transport().plugged() == null) {
-            ConfigChecks.compareAddresses(config, settings.memberId(), transport.boundAddresses(),
+            ConfigChecks.compareAddresses(config, settings.memberId(), host.boundAddresses(),
                     bursts);
         }
-        RunningNode<R> node = assembly.of(config, machine, agreement, choice,
+        RunningNode<R> node = new RunningNode<>(host, config, machine, agreement, choice,
                 isFromExport || isRecovered);
         data.snapshots().restoreMarks(group).clear(); // Only now: after a refused start, the restore may be repeated.
         declaredNew.remove(group);

@@ -8,8 +8,6 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.EventLoop;
-import io.jangada.raftnode.GroupConfig;
-import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.checks.Watchdog;
 import io.jangada.raftnode.creation.GroupCreation;
 import io.jangada.raftnode.creation.GroupData;
@@ -21,12 +19,10 @@ import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.Run;
-import io.jangada.raftnode.repair.FounderCheck;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
 import io.jangada.raftnode.repair.NewDirectory;
 import io.jangada.raftnode.repair.Volumes;
-import io.jangada.raftnode.state.Agreement;
 import io.jangada.raftnode.storage.SlowDisk;
 import io.jangada.raftnode.storage.WalOpener;
 import io.jangada.raftnode.storage.WalWriter;
@@ -96,11 +92,10 @@ public final class OpenHost {
                 disk.snapshots().directory(), peers.storedMembers(), from::sessionUse,
                 repair.ledger(), repair.lossScope(), disk.bindings(), disk.histories(),
                 repair.generations(), closing::get);
-        lifeCycle = new LifeCycle(from, transport, groups,
+        lifeCycle = new LifeCycle(this, groups,
                 new GroupCreation(data, peers.known(), loops.bursts()),
                 new LogStart(data, memberFile, loops.bursts(), logIsLost), newDirectory,
-                peers.known(), repair.introductions(), loops.bursts(), loops.fileTasks(),
-                this::assemble);
+                repair.introductions(), loops.bursts(), loops.fileTasks());
         newGroups = new NewGroups(data, memberFile, peers.formerGroups(), peers.known(),
                 peers.questions(), groups.view(RunningNode::founder), nodeLoop, loops.fileWork());
     }
@@ -169,12 +164,6 @@ public final class OpenHost {
         new SlowDisk(disk.writer()::forcingNanos, this::diskSlow).watch(loops.node());
         new Watchdog(loops.node(), disk.snapshots().watch(), disk.writer().stalls(), loops.apply(),
                 peers.known(), repair.introductions(), groups.view(RunningNode::watched)).watch();
-    }
-
-    private <R> RunningNode<R> assemble(GroupConfig config, StateMachine<R> machine,
-            Agreement agreement, FounderCheck.Choice choice, boolean isStateInSnapshot)
-            throws IOException {
-        return new RunningNode<>(this, config, machine, agreement, choice, isStateInSnapshot);
     }
 
     HostLoops loops() {
