@@ -287,10 +287,8 @@ public final class OpenHost {
             return closed;
         }
         loops.node().execute(this::declineLeadership);
-        var late = new LateProposals(
-                groups.view(node -> new LateProposals.Leaving(node.group(),
-                        node.leadership().handOver())),
-                peers.questions(), loops.node(), loops.clock(), this::stopAll);
+        var late = new LateProposals(groups.view(node -> node.leadership().handOver()),
+                peers.questions(), loops.node(), loops.clock(), this::stopAll, loops.clock().nanos());
         CompletableFuture<?> _ = LeaderDrain
                 .begin(loops.node(), groups.<Supplier<CompletableFuture<Boolean>>>view(
                         node -> node.leadership().handOver()::requestNow).all())

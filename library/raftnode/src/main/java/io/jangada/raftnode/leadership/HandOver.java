@@ -121,6 +121,10 @@ public final class HandOver {
         }
     }
 
+    Group group() {
+        return group;
+    }
+
     boolean isIdle() {
         return open == null;
     }

@@ -18,41 +18,22 @@ import java.util.concurrent.CompletableFuture;
  * Keeps a closing host running for the proposals that followers forward until they hear of the next leader. The host refuses these proposals
  * or passes them on. If it stopped, their outcome would be unknown.
  *
- * <p>The host stays until it no longer leads, then until its connected followers respond, and then for one more round trip. Thread-safe:
- * no mutable state.
+ * <p>The host stays until it no longer leads, then until its connected followers respond, and then for one more round trip. Immutable.
+ *
+ * @param begunNanos when the host began to close
  */
-public final class LateProposals {
-    /** A group, with its hand-over. */
-    public record Leaving(Group group, HandOver handOver) {}
-
-    private final Groups<Leaving> groups;
-    private final Questions questions;
-    private final EventLoop nodeLoop;
-    private final Clock clock;
-    private final Runnable stop;
-    private final long deadlineNanos;
-
-    /** For a host that begins to close now. */
-    public LateProposals(Groups<Leaving> groups, Questions questions, EventLoop nodeLoop,
-            Clock clock,
-            Runnable stop) {
-        this.groups = groups;
-        this.questions = questions;
-        this.nodeLoop = nodeLoop;
-        this.clock = clock;
-        this.stop = stop;
-        deadlineNanos = clock.nanos() + LeaderDrain.HOST_NANOS_MAX;
-    }
+public record LateProposals(Groups<HandOver> groups, Questions questions, EventLoop nodeLoop,
+        Clock clock, Runnable stop, long begunNanos) {
 
     /** Stops the host when no more proposals are likely to come, or the time is up. */
     public void await() {
-        List<Leaving> expecting = groups.stream()
-                .filter(node -> node.handOver().expectsProposals()).toList();
+        List<Group> expecting = groups.stream().filter(HandOver::expectsProposals)
+                .map(HandOver::group).toList();
         if (expecting.isEmpty()) {
             stop.run();
         } else if (!hasTime()) {
             afterRoundTrip(stop);
-        } else if (expecting.stream().anyMatch(node -> node.group().leads())) {
+        } else if (expecting.stream().anyMatch(Group::leads)) {
             afterRoundTrip(this::await);
         } else {
             var answers = ping(expecting);
@@ -62,15 +43,14 @@ public final class LateProposals {
     }
 
     /* Only the response's arrival matters. The request changes nothing. */
-    private Collection<CompletableFuture<AskResult>> ping(List<Leaving> nodes) {
+    private Collection<CompletableFuture<AskResult>> ping(List<Group> expecting) {
         Map<Long, CompletableFuture<AskResult>> answers = new TreeMap<>();
-        for (Leaving node : nodes) {
-            for (long member : node.group().members()) {
-                if (member != node.group().memberId()) {
+        for (Group group : expecting) {
+            for (long member : group.members()) {
+                if (member != group.memberId()) {
                     var _ = answers.computeIfAbsent(member,
                             peer -> questions.ask(peer,
-                                    number -> new PeerMessage.LogEndWanted(number,
-                                            node.group().id()),
+                                    number -> new PeerMessage.LogEndWanted(number, group.id()),
                                     HandOver.ROUND_TRIP_MAX));
                 }
             }
@@ -87,7 +67,8 @@ public final class LateProposals {
     }
 
     private boolean hasTime() {
-        return deadlineNanos - clock.nanos() >= HandOver.ROUND_TRIP_MAX.toNanos();
+        return begunNanos + LeaderDrain.HOST_NANOS_MAX - clock.nanos() >= HandOver.ROUND_TRIP_MAX
+                .toNanos();
     }
 
     private void afterRoundTrip(Runnable step) {

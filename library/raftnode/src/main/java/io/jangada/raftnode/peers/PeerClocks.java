@@ -11,17 +11,9 @@ import java.util.concurrent.TimeUnit;
  * Compares this member's time of day with its peers'. A member whose clock is far ahead would make sessions expire early. Thread-safe: it
  * only reads.
  */
-public final class PeerClocks {
+public record PeerClocks(Clock clock, Peers peers) {
     /** The time in an older introduction is ignored. */
     private static final long AGE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
-
-    private final Clock clock;
-    private final Peers peers;
-
-    public PeerClocks(Clock clock, Peers peers) {
-        this.clock = clock;
-        this.peers = peers;
-    }
 
     public long ownMillis() {
         return TimeUnit.NANOSECONDS.toMillis(clock.wallNanos());

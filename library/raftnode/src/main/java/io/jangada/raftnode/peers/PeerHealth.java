@@ -20,23 +20,12 @@ import java.util.function.LongPredicate;
  * </pre>
  *
  * <p>Belongs to the node loop.
+ *
+ * @param isIntact whether a peer has checked that it lost no data, or has recovered
  */
-public final class PeerHealth {
+public record PeerHealth(long group, Peers peers, Heartbeats heartbeats, LongPredicate isIntact) {
     /** A peer whose last introduction is older does not count as keeping up. */
     private static final long AGE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
-
-    private final long group;
-    private final Peers peers;
-    private final Heartbeats heartbeats;
-    private final LongPredicate isIntact;
-
-    /** @param isIntact whether a peer has checked that it lost no data, or has recovered */
-    public PeerHealth(long group, Peers peers, Heartbeats heartbeats, LongPredicate isIntact) {
-        this.group = group;
-        this.peers = peers;
-        this.heartbeats = heartbeats;
-        this.isIntact = isIntact;
-    }
 
     /** A change of this answer wakes the group. The other answers may change in its sleep. */
     public boolean runsGroup(long member) {

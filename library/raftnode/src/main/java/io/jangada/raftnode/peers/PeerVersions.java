@@ -5,19 +5,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.Introduction;
 import java.util.Set;
 
 /** Knows the versions of the members' programs: see {@code RaftHostBuilder.version}. Thread-safe: it only reads. */
-public final class PeerVersions {
-    private final int own;
-    private final Peers peers;
-
-    public PeerVersions(int own, Peers peers) {
-        this.own = own;
-        this.peers = peers;
-    }
-
-    public int own() {
-        return own;
-    }
-
+public record PeerVersions(int own, Peers peers) {
     /** The version of {@code peer}; 0 if it has not introduced itself. */
     public int of(long peer) {
         Introduction last = peers.introduction(peer);

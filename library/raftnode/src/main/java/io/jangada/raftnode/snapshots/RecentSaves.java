@@ -21,14 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: one lock. The methods block.
  */
-final class RecentSaves {
+record RecentSaves(FileSets sets) {
     private static final int COUNT = 16;
-
-    private final FileSets sets;
-
-    RecentSaves(FileSets sets) {
-        this.sets = sets;
-    }
 
     /** The directories of the saves, which may be gone. */
     synchronized List<Path> read() throws IOException {
