@@ -298,12 +298,12 @@ public final class RaftHost implements AutoCloseable {
      * @throws IllegalArgumentException if the question is longer
      */
     public CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience) {
-        return opening.host().get().ask(member, question, patience);
+        return opening.host().get().questions().ask(member, question, patience);
     }
 
     /** Lets {@code answerer} answer the {@linkplain #ask questions} of other members. Until this call, they get no answer. */
     public void answerWith(Answerer answerer) {
-        opening.host().whenSet(host -> host.answerWith(answerer));
+        opening.host().whenSet(host -> host.questions().answerWith(answerer));
     }
 
     /** The network, for adding and removing peers. */

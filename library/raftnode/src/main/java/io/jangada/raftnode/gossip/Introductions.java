@@ -2,7 +2,6 @@
 package io.jangada.raftnode.gossip;
 
 import io.jangada.network.HostPort;
-import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.peers.PeerClocks;
@@ -48,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A tick looks only at the groups that were {@linkplain #touch touched}, so sleeping groups cost nothing.
  *
- * <p>Belongs to the node loop, unless a method says otherwise. Any thread may call the accessors.
+ * <p>Belongs to the node loop, unless a method says otherwise.
  */
 public final class Introductions {
     private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
@@ -77,11 +76,10 @@ public final class Introductions {
     /**
      * Sends nothing before {@link #start}.
      *
-     * @param version the version of this member's program
      * @param failed stops the host; called if another process runs as this member
      */
     public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection losses,
-            PeerRemovals removals, EventLoop nodeLoop, Clock clock, int version,
+            PeerRemovals removals, EventLoop nodeLoop, PeerClocks clocks, PeerVersions versions,
             Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
@@ -89,8 +87,8 @@ public final class Introductions {
         this.removals = removals;
         this.nodeLoop = nodeLoop;
         this.failed = failed;
-        versions = new PeerVersions(version, peers);
-        clocks = new PeerClocks(clock, peers);
+        this.versions = versions;
+        this.clocks = clocks;
         skips = new PeerSkips(groups, peers);
     }
 
@@ -299,13 +297,5 @@ public final class Introductions {
                 send(peer, report);
             }
         }
-    }
-
-    public PeerVersions versions() {
-        return versions;
-    }
-
-    public PeerClocks clocks() {
-        return clocks;
     }
 }

@@ -7,6 +7,8 @@ import io.jangada.raftnode.peers.AddressBook;
 import io.jangada.raftnode.peers.AddressFile;
 import io.jangada.raftnode.peers.FormerGroups;
 import io.jangada.raftnode.peers.Heartbeats;
+import io.jangada.raftnode.peers.PeerClocks;
+import io.jangada.raftnode.peers.PeerVersions;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.peers.StoredMembers;
@@ -15,7 +17,8 @@ import io.jangada.raftnode.protocol.internal.Run;
 import java.io.IOException;
 
 /** What a host knows about the other hosts, and its ways to reach them. Thread-safe. */
-record HostPeers(Network network, Peers known, StoredMembers storedMembers,
+record HostPeers(Network network, Peers known, PeerVersions versions, PeerClocks clocks,
+        StoredMembers storedMembers,
         FormerGroups formerGroups, Heartbeats heartbeats, UnknownGroups unknownGroups,
         Questions questions, LeaderBalancer balancer) {
 
@@ -27,7 +30,8 @@ record HostPeers(Network network, Peers known, StoredMembers storedMembers,
         var known = new Peers(memberId, network, book, loops.clock());
         var heartbeats = new Heartbeats(known, loops.node(), loops.suspendableClock(), run.nonce(),
                 rowChanged);
-        return new HostPeers(network, known,
+        return new HostPeers(network, known, new PeerVersions(from.version(), known),
+                new PeerClocks(loops.clock(), known),
                 new StoredMembers(known, from.disk(), from.peersDirectory()),
                 new FormerGroups(memberId, from.disk(), from.peersDirectory(), loops.fileWork()),
                 heartbeats,

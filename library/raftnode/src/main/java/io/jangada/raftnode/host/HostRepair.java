@@ -43,6 +43,6 @@ record HostRepair(MemberFile memberFile, ValidGenerations generations, RecoveryN
         return new HostRepair(memberFile, generations,
                 new RecoveryNotices(generations, peers.known(), memberFile.saved().run()), volumes,
                 scope, ledger, detection, new Introductions(peers.known(), reported, detection,
-                        removals, loops.node(), loops.clock(), from.version(), failed));
+                        removals, loops.node(), peers.clocks(), peers.versions(), failed));
     }
 }

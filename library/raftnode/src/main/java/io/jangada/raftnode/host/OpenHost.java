@@ -4,9 +4,6 @@ package io.jangada.raftnode.host;
 import io.jangada.network.HostPort;
 import io.jangada.network.Network;
 import io.jangada.network.internal.JarCheck;
-import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Answerer;
-import io.jangada.raftnode.AskResult;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.checks.Watchdog;
 import io.jangada.raftnode.creation.GroupCreation;
@@ -18,6 +15,7 @@ import io.jangada.raftnode.leadership.LateProposals;
 import io.jangada.raftnode.leadership.LeaderDrain;
 import io.jangada.raftnode.loops.GuardedFuture;
 import io.jangada.raftnode.peers.Peers;
+import io.jangada.raftnode.peers.Questions;
 import io.jangada.raftnode.protocol.internal.Run;
 import io.jangada.raftnode.repair.MemberFile;
 import io.jangada.raftnode.repair.MemberRecord;
@@ -203,15 +201,11 @@ public final class OpenHost {
     }
 
     public int version(long member) {
-        return repair.introductions().versions().of(member);
+        return peers.versions().of(member);
     }
 
-    public CompletableFuture<AskResult> ask(long member, Bytes question, Duration patience) {
-        return peers.questions().ask(member, question, patience);
-    }
-
-    public void answerWith(Answerer answerer) {
-        peers.questions().answerWith(answerer);
+    public Questions questions() {
+        return peers.questions();
     }
 
     public Network network() {
@@ -288,7 +282,8 @@ public final class OpenHost {
         }
         loops.node().execute(this::declineLeadership);
         var late = new LateProposals(groups.view(node -> node.leadership().handOver()),
-                peers.questions(), loops.node(), loops.clock(), this::stopAll, loops.clock().nanos());
+                peers.questions(), loops.node(), loops.clock(), this::stopAll,
+                loops.clock().nanos());
         CompletableFuture<?> _ = LeaderDrain
                 .begin(loops.node(), groups.<Supplier<CompletableFuture<Boolean>>>view(
                         node -> node.leadership().handOver()::requestNow).all())

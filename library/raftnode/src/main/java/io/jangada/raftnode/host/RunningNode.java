@@ -156,7 +156,7 @@ public final class RunningNode<R> {
 
         // The parts of the Raft thesis.
         proposals = new Proposals<>(group, inbox, applyLoop, agreement,
-                losses.introductions().versions(), setup, others.network(), loops.instruments(),
+                others.versions(), setup, others.network(), loops.instruments(),
                 settings.random());
         applier = new EntryApplier<>(group, inbox, guarded, applyLoop, applied.index(), agreement,
                 disk.writer(), proposals, timeline);
@@ -182,7 +182,7 @@ public final class RunningNode<R> {
         var leadership = new Leadership(group, inbox, sleep);
         var membership = new MembershipCalls(group, inbox, proposals, leadership.handOver(),
                 others.known(), others.questions(), reads, compaction);
-        sessions = new SessionProposals<>(group, proposals, setup, losses.introductions().clocks(),
+        sessions = new SessionProposals<>(group, proposals, setup, others.clocks(),
                 loops.bursts());
         ownSession = new OwnSession(group, inbox, sessions, loops.clock());
 
