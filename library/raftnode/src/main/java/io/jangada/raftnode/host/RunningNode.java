@@ -184,7 +184,7 @@ public final class RunningNode<R> {
                 others.known(), others.questions(), reads, compaction);
         sessions = new SessionProposals<>(group, proposals, setup, others.clocks(),
                 loops.bursts());
-        ownSession = new OwnSession(group, inbox, sessions, loops.clock());
+        ownSession = new OwnSession(group, inbox, sessions);
 
         // Lost data, and checks of the program.
         var oldData = new OldData(disk.snapshots().directory(), disk.writer().stored(id),

@@ -8,7 +8,6 @@ import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.wal.WalIdentity;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Proposes the commands of sessions whose clients run in other processes. The commands carry this member's time of day, so a client's wrong
@@ -72,6 +71,6 @@ public final class RemoteSessions<R> {
 
     /** This member's time of day. */
     public long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(node.host().settings().loops().clock().wallNanos());
+        return node.sessions().nowMillis();
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.raftnode.proposals;
 
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.raftnode.Session;
 import io.jangada.raftnode.SessionAnswer;
@@ -20,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,6 @@ public final class OwnSession implements GroupPart {
     private final Group group;
     private final Inbox inbox;
     private final SessionProposals<?> proposals;
-    private final Clock clock;
     /** The calls that wait for a session, or for room in it. */
     private final LinkedHashSet<Call> waiting = new LinkedHashSet<>();
     /** The other calls, by number. The numbers rise across sessions. */
@@ -68,11 +65,10 @@ public final class OwnSession implements GroupPart {
         }
     }
 
-    public OwnSession(Group group, Inbox inbox, SessionProposals<?> proposals, Clock clock) {
+    public OwnSession(Group group, Inbox inbox, SessionProposals<?> proposals) {
         this.group = group;
         this.inbox = inbox;
         this.proposals = proposals;
-        this.clock = clock;
     }
 
     /** See {@code Session.callOnce}. Any thread. */
@@ -80,7 +76,7 @@ public final class OwnSession implements GroupPart {
         proposals.checkCall(command);
         // The caller may change the array behind its command.
         Call call = new Call(Bytes.copyOf(command.asByteBuffer()), version,
-                clock.nanos() + within.toNanos());
+                group.nanos() + within.toNanos());
         if (group.isStopped()) {
             call.result.complete(refused(DropReason.STOPPED));
         } else { // If the group stops now, it may have proposed the command just before.
@@ -111,14 +107,14 @@ public final class OwnSession implements GroupPart {
         }
         if (session == NONE && !waiting.isEmpty() && opening == Opening.ALLOWED) {
             opening = Opening.PROPOSED;
-            report(OPENING, proposals.open(nowMillis()));
+            report(OPENING, proposals.open(proposals.nowMillis()));
         }
     }
 
     private void attempt(Call call) {
         call.isProposed = true;
         var entry = new SessionCommand.Call(call.session, call.number, numbered.firstKey(),
-                nowMillis(), call.command);
+                proposals.nowMillis(), call.command);
         report(call.number, proposals.propose(entry.encode(), call.version));
     }
 
@@ -191,7 +187,7 @@ public final class OwnSession implements GroupPart {
         if (isIdle()) {
             return;
         }
-        long nowNanos = clock.nanos();
+        long nowNanos = group.nanos();
         for (Call call : all()) {
             if (nowNanos - call.deadlineNanos >= 0) {
                 giveUp(call, obstacle(call));
@@ -244,9 +240,5 @@ public final class OwnSession implements GroupPart {
 
     private ProposalResult<?> unknown(UnknownCause cause) {
         return new ProposalResult.Unknown<>(cause, group.status().leader());
-    }
-
-    private long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.wallNanos());
     }
 }

@@ -39,6 +39,7 @@ public final class SessionProposals<R> implements GroupPart {
 
     private final Group group;
     private final Proposals<R> proposals;
+    private final PeerClocks clocks;
     private final SessionClock clock;
     private final @Nullable SessionSetup sessions;
     private long owingTicks;
@@ -49,6 +50,7 @@ public final class SessionProposals<R> implements GroupPart {
             PeerClocks clocks, LogLevels levels) {
         this.group = group;
         this.proposals = proposals;
+        this.clocks = clocks;
         clock = new SessionClock(group.id(), group.memberId(),
                 limit -> clocks.isOwnAhead(group.members(), limit),
                 sessions == null ? Duration.ZERO : sessions.limits().idleMax(), levels);
@@ -111,6 +113,11 @@ public final class SessionProposals<R> implements GroupPart {
                     "the command has " + command.size() + " bytes, more than the " + bytesMax
                             + " that GroupLimits.proposalBytesMax allows for a session call");
         }
+    }
+
+    /** This member's time of day. */
+    public long nowMillis() {
+        return clocks.ownMillis();
     }
 
     /** See {@link OpenCalls#firstNumber}. */
