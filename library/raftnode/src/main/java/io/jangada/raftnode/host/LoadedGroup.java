@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param sets null if the state machine has only streams
  * @param firstChecksum empty unless this member is one of several founders with a first state
  */
-record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, EntryId leftOut,
+record LoadedGroup(GroupLoader.Loaded log, EntryId end, EntryId leftOut,
         Bindings bindings, OwnHistory history, @Nullable WorkingState<?> working,
         @Nullable FileSets sets, OptionalLong firstChecksum, StartCheck check) {
 
@@ -63,14 +63,16 @@ record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, En
                                 () -> false)));
         GroupStorage storage = disk.newStorage(config, source);
         Bindings bindings = new Bindings(id, disk.bindings());
-        var loader = new GroupLoader(config,
-                (resets, mark, state) -> host.lifeCycle().data().writeNow(id, resets, mark, state),
-                settings.memberId(), disk.writer(), repair.memberFile()::add,
-                host.peers().storedMembers()::hadOthers, host.loops().bursts(), bindings,
-                working != null);
+        var loader = new GroupLoader(config, stored, storage,
+                new GroupLoader.Host(settings.memberId(), disk.writer(),
+                        (resets, mark, state) -> host.lifeCycle().data().writeNow(id, resets, mark,
+                                state),
+                        agreement, repair.memberFile()::add,
+                        host.peers().storedMembers()::hadOthers, host.loops().bursts(), bindings,
+                        working != null));
         GroupLoader.Loaded log = repair.volumes().separates(stored)
-                ? loader.loadNeither(check.withoutState(), storage, agreement)
-                : loader.load(check.plan(), storage, agreement);
+                ? loader.loadNeither(check.withoutState())
+                : loader.load(check.plan());
 
         EntryId end = new EntryId(storage.durable().term(),
                 log.isMismatched() ? stored.lastIndex() : storage.lastIndex());
@@ -82,7 +84,7 @@ record LoadedGroup(GroupLoader.Loaded log, GroupStorage storage, EntryId end, En
         if (FirstTerm.mayGoBack(storage.initialState().hardState()) && end.index() == 0) {
             storage.setHardState(HardState.EMPTY); // The disk keeps its term until a peer has told another one.
         }
-        return new LoadedGroup(log, storage, end,
+        return new LoadedGroup(log, end,
                 log.isMismatched() ? LogMatching.last(stored) : EntryId.ZERO, bindings, history,
                 working, sets, firstChecksum, check);
     }

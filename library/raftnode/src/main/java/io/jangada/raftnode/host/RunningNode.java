@@ -135,7 +135,7 @@ public final class RunningNode<R> {
         var peers = new GroupPeers(id, others.known(), others.storedMembers(), loops.fileWork());
         var loaded = LoadedGroup.load(host, config, guarded, agreement, isStateInSnapshot,
                 () -> compaction().snapshot());
-        GroupStorage storage = loaded.storage();
+        GroupStorage storage = loaded.log().storage();
         AppliedState applied = loaded.log().applied();
         working = loaded.working();
 

@@ -86,14 +86,22 @@ public final class GroupLoader {
         }
     }
 
-    private record Host(long memberId, WalWriter writer, LongConsumer lost, LongPredicate hadOthers,
+    /**
+     * What a group that starts on an open host has.
+     *
+     * @param lost records that this member has lost data of a group
+     * @param hadOthers whether a group had other members after its last change
+     * @param bindings gets the bindings of the committed entries
+     * @param hasSaves whether the state is a {@code DirectoryState}
+     */
+    public record Host(long memberId, WalWriter writer, LogWriter marks, Agreement agreement, LongConsumer lost, LongPredicate hadOthers,
             LogLevels levels, Bindings bindings, boolean hasSaves) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 
     private final GroupConfig config;
-    private final LogWriter marks;
     private final StoredGroup stored;
+    private final GroupStorage storage;
     /** Null without a host. */
     private final @Nullable Host host;
     /** Whether {@link #mark} is that of a new group, and the log has not received it yet. */
@@ -103,26 +111,11 @@ public final class GroupLoader {
     private HardState hardState = HardState.EMPTY;
     private long lastIndex;
 
-    /**
-     * For a group that starts on an open host.
-     *
-     * @param lost records that this member has lost data of a group
-     * @param hadOthers whether a group had other members after its last change
-     * @param bindings gets the bindings of the committed entries
-     * @param hasSaves whether the state is a {@code DirectoryState}
-     */
-    public GroupLoader(GroupConfig config, LogWriter marks, long memberId,
-            WalWriter writer, LongConsumer lost, LongPredicate hadOthers, LogLevels levels,
-            Bindings bindings, boolean hasSaves) {
-        this(config, writer.stored(config.group()), marks,
-                new Host(memberId, writer, lost, hadOthers, levels, bindings, hasSaves));
-    }
-
-    private GroupLoader(GroupConfig config, StoredGroup stored,
-            LogWriter marks, @Nullable Host host) {
+    /** @param storage is empty, and gets the log */
+    public GroupLoader(GroupConfig config, StoredGroup stored, GroupStorage storage, @Nullable Host host) {
         this.config = config;
         this.stored = stored;
-        this.marks = marks;
+        this.storage = storage;
         this.host = host;
     }
 
@@ -132,34 +125,27 @@ public final class GroupLoader {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
                 new FairScheduler(Runnable::run, Runnable::run, _ -> false).newFlow());
-        return new GroupLoader(config, stored, (_, _, _) -> {}, null).load(plan, storage,
-                null);
+        return new GroupLoader(config, stored, storage, null).load(plan);
     }
 
     /**
      * Carries out {@code plan}, and reads the log.
      *
-     * @param storage is empty, and gets the log
-     * @param agreement null without a host
      * @throws IOException if the disk fails, or if the plan waits and no other member can help
      */
-    public Loaded load(StartPlan plan, GroupStorage storage, @Nullable Agreement agreement)
-            throws IOException {
+    public Loaded load(StartPlan plan) throws IOException {
         readLog();
         AppliedState applied = switch (plan.step()) {
             case RESUME -> resume(plan);
             case FOUND -> found(plan);
             case WAIT -> leaveLogOut(plan);
         };
-        if (agreement != null) {
-            agreement.recovered(mark.id(), lastIndex);
-        }
-        fill(storage, applied, agreement);
+        fill(applied);
         if (owesMark
                 && !requireNonNull(host).writer().maybeBegin(config.group(), mark, hardState)) {
             rewrite(false, mark);
         }
-        return new Loaded(storage, applied, Math.max(lastChange(storage, applied), ownBinding()),
+        return new Loaded(storage, applied, Math.max(lastChange(applied), ownBinding()),
                 isMismatched);
     }
 
@@ -167,14 +153,12 @@ public final class GroupLoader {
      * Like {@link #load}, for a log that may not belong to the state. Uses neither, and writes nothing: the member waits for a leader's
      * snapshot.
      */
-    public Loaded loadNeither(StartPlan.Loading withoutState, GroupStorage storage,
-            Agreement agreement) throws IOException {
+    public Loaded loadNeither(StartPlan.Loading withoutState) throws IOException {
         readLog();
         withoutState.run();
         isMismatched = true;
         moveTo(true, SnapshotMark.NONE);
-        agreement.recovered(mark.id(), lastIndex);
-        fill(storage, AppliedState.NONE, agreement);
+        fill(AppliedState.NONE);
         return new Loaded(storage, AppliedState.NONE, ownBinding(), isMismatched);
     }
 
@@ -224,7 +208,7 @@ public final class GroupLoader {
         rewrite(false, SnapshotMark.NONE);
     }
 
-    private long lastChange(GroupStorage storage, AppliedState applied) {
+    private long lastChange(AppliedState applied) {
         long last = 0;
         long next = storage.nextConfChange(applied.index() + 1);
         while (next <= hardState.commit()) {
@@ -306,7 +290,9 @@ public final class GroupLoader {
     /** Lets the log begin after {@code begin}, durably. */
     private void rewrite(boolean resets, SnapshotMark begin) throws IOException {
         moveTo(resets, begin);
-        marks.write(resets, mark, hardState);
+        if (host != null) {
+            host.marks().write(resets, mark, hardState);
+        }
         owesMark = false;
     }
 
@@ -324,8 +310,10 @@ public final class GroupLoader {
      * The storage must have the configuration at the last applied entry, because later changes are
      * applied again.
      */
-    private void fill(GroupStorage storage, AppliedState applied, @Nullable Agreement agreement)
-            throws IOException {
+    private void fill(AppliedState applied) throws IOException {
+        if (host != null) {
+            host.agreement().recovered(mark.id(), lastIndex);
+        }
         if (mark.index() > 0) {
             try {
                 storage.applySnapshot(
@@ -337,27 +325,23 @@ public final class GroupLoader {
             }
         }
         /* The log may lack the latest commit index, but applied entries are committed. */
-        storage.setHardState(new HardState(hardState.term(), hardState.vote(),
-                Math.max(hardState.commit(), applied.index())));
+        long commit = Math.max(hardState.commit(), applied.index());
+        storage.setHardState(new HardState(hardState.term(), hardState.vote(), commit));
         while (storage.lastIndex() < lastIndex) {
             List<Entry> page = stored.read(storage.lastIndex() + 1, PAGE_BYTES);
-            if (agreement != null) {
-                replay(page, applied.index(), agreement);
-            }
             if (host != null) {
-                long commit = Math.max(hardState.commit(), applied.index());
-                page.stream().filter(entry -> entry.index() <= commit)
-                        .forEach(host.bindings()::replay);
+                List<Entry> committed = page.stream().filter(entry -> entry.index() <= commit).toList();
+                replay(committed, applied.index(), host.agreement());
+                committed.forEach(host.bindings()::replay);
             }
             storage.appendRecovered(page);
         }
     }
 
     /* Refuses a program that does not fit a committed command. The apply loop never sees the commands that the state already has. */
-    private void replay(List<Entry> page, long appliedIndex, Agreement agreement) {
-        for (Entry entry : page) {
-            if (entry.index() <= Math.max(hardState.commit(), appliedIndex)
-                    && Envelope.isCommand(entry) && !config.skippedEntries().contains(entry.id())) {
+    private void replay(List<Entry> committed, long appliedIndex, Agreement agreement) {
+        for (Entry entry : committed) {
+            if (Envelope.isCommand(entry) && !config.skippedEntries().contains(entry.id())) {
                 agreement.check(entry);
                 if (entry.index() <= appliedIndex) {
                     agreement.applied(entry);
