@@ -13,6 +13,7 @@ import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FirstEntries;
 import io.jangada.raftnode.repair.LossScope;
 import io.jangada.raftnode.repair.MixedVolumes;
+import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.repair.VotingRight;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
@@ -57,13 +58,12 @@ public final class Diagnosis implements GroupPart {
     /** Written by the node loop, read by any thread. */
     private volatile Sample last = new Sample(List.of(), List.of());
 
-    public Diagnosis(Group group, GroupStorage storage, Fence fence, VotingRight votingRight,
-            FirstEntries firstEntries, Peers peers, MixedVolumes volumes) {
-        this.group = group;
-        this.storage = storage;
-        this.fence = fence;
-        this.votingRight = votingRight;
-        this.firstEntries = firstEntries;
+    public Diagnosis(ReportedGroup own, Peers peers, MixedVolumes volumes) {
+        group = own.group();
+        storage = own.storage();
+        fence = own.fence();
+        votingRight = own.votingRight();
+        firstEntries = own.firstEntries();
         this.peers = peers;
         this.volumes = volumes;
         health = group.health();

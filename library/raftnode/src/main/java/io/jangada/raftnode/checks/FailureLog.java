@@ -7,24 +7,19 @@ import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.apply.CommandBatch;
+import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.state.Group;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Describes a failure that has stopped a group. Immutable.
- *
- * @param batch the commands for which the state machine has thrown; null after another failure
- */
-public record FailureLog(Group group, StateMachine<?> machine, @Nullable CommandBatch batch) {
-
+/** Describes a failure that has stopped a group. Thread-safe. */
+public record FailureLog(Group group, StateMachine<?> machine, EntryApplier<?> applier) {
     private static final Logger LOGGER = System.getLogger(FailureLog.class.getName());
 
     /** A failed log stops all groups, and needs few lines. A failed entry always has its line: the operator needs its index. */
     public void log(Throwable failure) {
-        Level level = batch == null
+        Level level = applier.failed().isEmpty()
                 ? group.level(Level.ERROR, "group stopped by " + failure.getClass().getName())
                 : Level.ERROR;
         LOGGER.log(level,
@@ -35,9 +30,10 @@ public record FailureLog(Group group, StateMachine<?> machine, @Nullable Command
 
     /** The fields that name the failed entry, each after a space. */
     public String entries() {
-        if (batch == null) {
-            return "";
-        }
+        return applier.failed().map(this::entries).orElse("");
+    }
+
+    private String entries(CommandBatch batch) {
         boolean hasSessions = machine instanceof SessionStateMachine<?>;
         if (batch.size() == 1 || machine instanceof MemoryStateMachine<?>
                 || (hasSessions && !machine.isPersistent())) {

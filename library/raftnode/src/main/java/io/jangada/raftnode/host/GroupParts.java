@@ -14,7 +14,6 @@ import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupParts(Group group, List<GroupPart> all, GroupLog log, Sleep sleep, GroupRepair repair,
         Leadership leadership, MembershipCalls membership, Introductions introductions,
-        LeaderBalancer balancer, Supplier<FailureLog> failureLog,
+        LeaderBalancer balancer, FailureLog failureLog,
         CompletableFuture<Void> ended) implements Inbox.Parts, Group.Listener {
 
     void start() {
@@ -51,7 +50,7 @@ record GroupParts(Group group, List<GroupPart> all, GroupLog log, Sleep sleep, G
 
     @Override
     public void failed(Throwable failure) {
-        failureLog.get().log(failure);
+        failureLog.log(failure);
     }
 
     @Override

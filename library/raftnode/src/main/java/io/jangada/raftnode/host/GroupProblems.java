@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * @param version of this member's program
  */
 public record GroupProblems(Group group, int version, Supplier<RaftStatus> status,
-        Supplier<FailureLog> failureLog,
+        FailureLog failureLog,
         Diagnosis diagnosis, CommitWatch commitWatch, FounderCheck founderCheck, WalWriter writer,
         OtherHistories otherHistories, Snapshots snapshots, DataReplacement replacement,
         Optional<FirstStates> firstStates) {
@@ -68,7 +68,7 @@ public record GroupProblems(Group group, int version, Supplier<RaftStatus> statu
     /* The problems whose cause this member knows. */
     private List<MemberProblem> causes(RaftStatus now) {
         List<MemberProblem> problems = new ArrayList<>(
-                diagnosis.problems(now, failureLog.get().entries()));
+                diagnosis.problems(now, failureLog.entries()));
         founderCheck.explainWait(now.last()).ifPresent(
                 why -> problems.add(new MemberProblem.Outnumbered(why)));
         writer.unreadable(group.id()).ifPresent(

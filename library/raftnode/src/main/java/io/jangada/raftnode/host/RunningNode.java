@@ -78,7 +78,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -198,12 +197,10 @@ public final class RunningNode<R> {
                 applyLoop, new DataReplacement.Files(oldData,
                         () -> hasOwnStorage && (applier.index() > 0 || hasUnusedState),
                         firstStates, losses.volumes(), losses.memberFile(), loops.fileTasks()));
-        var diagnosis = new Diagnosis(group, storage, repair.fence(), repair.votingRight(),
-                reported.firstEntries(), others.known(), losses.volumes());
+        var diagnosis = new Diagnosis(reported, others.known(), losses.volumes());
         var founderCheck = new FounderCheck(group, inbox, repair.fence(), repair.votingRight(),
                 losses.ledger(), choice);
-        Supplier<FailureLog> failureLog = () -> new FailureLog(group, machine,
-                applier.failed().orElse(null));
+        var failureLog = new FailureLog(group, machine, applier);
         var commitWatch = new CommitWatch(group, losses.ledger(), () -> problems().mayStayBehind());
         problems = new GroupProblems(group, settings.version(), this::status, failureLog, diagnosis,
                 commitWatch,

@@ -20,15 +20,13 @@ final class IncomingOffers {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Logger LOGGER = System.getLogger(IncomingOffers.class.getName());
 
-    private final long member;
     private final TransferPlan plan;
     private final Groups<NextLeader> groups;
     /** When this host accepted each group that it does not lead yet. These count as led, or several peers would fill the same gap. */
     private final Map<Long, Long> expected = new HashMap<>();
 
-    IncomingOffers(long member, TransferPlan plan, Groups<NextLeader> groups) {
+    IncomingOffers(TransferPlan plan, Groups<NextLeader> groups) {
         this.groups = groups;
-        this.member = member;
         this.plan = plan;
     }
 
@@ -40,7 +38,8 @@ final class IncomingOffers {
             NextLeader nextLeader = groups.get(group);
             if (nextLeader == null || !nextLeader.canSucceed(from)) {
                 declined.add(group);
-            } else if (!ranksAsOffered(nextLeader.priority(member), leadersPriority, offer)) {
+            } else if (!ranksAsOffered(nextLeader.priority(nextLeader.group().memberId()),
+                    leadersPriority, offer)) {
                 declined.add(group);
                 warn(nextLeader, from);
             } else if (accepted.size() < offer.wantedCount() && expected.size() < EXPECTED_MAX
@@ -72,7 +71,8 @@ final class IncomingOffers {
             LOGGER.log(nextLeader.group().level(Level.WARNING, event), event
                     + ", so this member declines the leadership transfer: pass the same priorities to"
                     + " RaftNode.leaderPriorities on all members"
-                    + " group=" + nextLeader.group().id() + " member=" + Long.toHexString(member)
+                    + " group=" + nextLeader.group().id() + " member="
+                    + Long.toHexString(nextLeader.group().memberId())
                     + " leader="
                     + Long.toHexString(leader));
         }

@@ -57,7 +57,7 @@ public final class LeaderBalancer {
         this.nodeLoop = nodeLoop;
         this.clock = clock;
         plan = new TransferPlan(balances);
-        offers = new IncomingOffers(peers.memberId(), plan, groups);
+        offers = new IncomingOffers(plan, groups);
         nextRoundNanos = clock.nanos();
     }
 
