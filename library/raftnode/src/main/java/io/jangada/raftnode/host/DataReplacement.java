@@ -4,7 +4,6 @@ package io.jangada.raftnode.host;
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.GroupProblem;
-import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.apply.EntryApplier;
 import io.jangada.raftnode.checks.FirstStates;
@@ -226,8 +225,7 @@ final class DataReplacement implements GroupPart {
     /* A leader cannot tell this member that its snapshot has failed. */
     private void watchLeader() {
         long leader = group.status().leader();
-        boolean isExplained = !snapshots.problems().isEmpty() || snapshots.progress().stream()
-                .anyMatch(one -> one.step() == Step.RECEIVING || one.step() == Step.RESTORING);
+        boolean isExplained = !snapshots.problems().isEmpty() || snapshots.isInstalling();
         if (leader == 0 || isExplained) {
             dueNanos = group.nanos() + SNAPSHOT_WAIT_MAX.toNanos();
             problem = null;

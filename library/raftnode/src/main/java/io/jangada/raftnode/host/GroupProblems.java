@@ -4,8 +4,6 @@ package io.jangada.raftnode.host;
 import io.jangada.raftnode.GroupDetails;
 import io.jangada.raftnode.GroupProblem;
 import io.jangada.raftnode.RaftStatus;
-import io.jangada.raftnode.SnapshotProgress;
-import io.jangada.raftnode.SnapshotProgress.Step;
 import io.jangada.raftnode.checks.CommitWatch;
 import io.jangada.raftnode.checks.Diagnosis;
 import io.jangada.raftnode.checks.FailureLog;
@@ -60,9 +58,7 @@ public record GroupProblems(Group group, int version, Supplier<RaftStatus> statu
 
     /** Whether the member has a reason to stay behind its leader. */
     boolean mayStayBehind() {
-        return !causes(status.get()).isEmpty()
-                || snapshots.progress().stream().map(SnapshotProgress::step)
-                        .anyMatch(step -> step == Step.RECEIVING || step == Step.RESTORING);
+        return !causes(status.get()).isEmpty() || snapshots.isInstalling();
     }
 
     /* The problems whose cause this member knows. */

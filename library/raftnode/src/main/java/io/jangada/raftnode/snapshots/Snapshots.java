@@ -253,6 +253,12 @@ public final class Snapshots implements GroupPart {
         return meters.read();
     }
 
+    /** Whether this member receives or restores a leader's snapshot. Any thread. */
+    public boolean isInstalling() {
+        return progress().stream()
+                .anyMatch(one -> one.step() == Step.RECEIVING || one.step() == Step.RESTORING);
+    }
+
     /** What keeps this member from saving, restarting or taking a snapshot. Any thread. */
     public List<MemberProblem> problems() {
         List<MemberProblem> problems = new ArrayList<>();
