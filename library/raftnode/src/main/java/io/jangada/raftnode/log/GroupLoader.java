@@ -94,7 +94,8 @@ public final class GroupLoader {
      * @param bindings gets the bindings of the committed entries
      * @param hasSaves whether the state is a {@code DirectoryState}
      */
-    public record Host(long memberId, WalWriter writer, LogWriter marks, Agreement agreement, LongConsumer lost, LongPredicate hadOthers,
+    public record Host(long memberId, WalWriter writer, LogWriter marks, Agreement agreement,
+            LongConsumer lost, LongPredicate hadOthers,
             LogLevels levels, Bindings bindings, boolean hasSaves) {}
 
     private static final long PAGE_BYTES = 1 << 20;
@@ -112,7 +113,8 @@ public final class GroupLoader {
     private long lastIndex;
 
     /** @param storage is empty, and gets the log */
-    public GroupLoader(GroupConfig config, StoredGroup stored, GroupStorage storage, @Nullable Host host) {
+    public GroupLoader(GroupConfig config, StoredGroup stored, GroupStorage storage,
+            @Nullable Host host) {
         this.config = config;
         this.stored = stored;
         this.storage = storage;
@@ -124,7 +126,7 @@ public final class GroupLoader {
             StoredGroup stored) throws IOException {
         var storage = new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0),
                 config.limits().logBytesMax(), new LogMemory(PAGE_BYTES),
-                new FairScheduler(Runnable::run, Runnable::run, _ -> false).newFlow());
+                new FairScheduler(Runnable::run, Runnable::run, _ -> false, 1).newFlow());
         return new GroupLoader(config, stored, storage, null).load(plan);
     }
 
@@ -330,7 +332,8 @@ public final class GroupLoader {
         while (storage.lastIndex() < lastIndex) {
             List<Entry> page = stored.read(storage.lastIndex() + 1, PAGE_BYTES);
             if (host != null) {
-                List<Entry> committed = page.stream().filter(entry -> entry.index() <= commit).toList();
+                List<Entry> committed = page.stream().filter(entry -> entry.index() <= commit)
+                        .toList();
                 replay(committed, applied.index(), host.agreement());
                 committed.forEach(host.bindings()::replay);
             }

@@ -6,9 +6,6 @@ import java.lang.System.Logger.Level;
 /** Chooses the level of a log line that many groups may write at once. Thread-safe. */
 @FunctionalInterface
 public interface LogLevels {
-    /** Leaves every level as it is. */
-    LogLevels UNCHANGED = (level, _, _) -> level;
-
     /**
      * Counts an event, and returns the level for its line: {@code level} or DEBUG.
      *

@@ -54,11 +54,6 @@ public final class FairScheduler {
      */
     private int openSteps;
 
-    /** Turns for a host with one apply thread. */
-    public FairScheduler(Executor nodeLoop, Executor background, LongPredicate isCongested) {
-        this(nodeLoop, background, isCongested, 1);
-    }
-
     /**
      * Turns for which no group waits yet.
      *

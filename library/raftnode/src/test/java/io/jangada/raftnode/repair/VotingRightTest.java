@@ -10,7 +10,6 @@ import io.jangada.raft.model.Snapshot;
 import io.jangada.raftnode.GroupConfig;
 import io.jangada.raftnode.GroupStart;
 import io.jangada.raftnode.Member;
-import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.protocol.internal.AppliedMembership;
 import io.jangada.raftnode.protocol.internal.Binding;
 import io.jangada.raftnode.protocol.internal.Electorate;
@@ -56,7 +55,7 @@ class VotingRightTest {
                 List.of(member(1), member(2), member(3))).build();
         var start = new VotingRight.Start(config, 1, AT_START, 0, TOKEN, false, false);
         return new VotingRight(start,
-                () -> membership, events::add, LogLevels.UNCHANGED, losses, bindings,
+                () -> membership, events::add, (level, _, _) -> level, losses, bindings,
                 _ -> true, doubting::contains,
                 _ -> losses.coversAllGroups, new Admission(directory, start, () -> membership,
                         () -> HardState.EMPTY, () -> 0, _ -> true, _ -> false));

@@ -30,7 +30,7 @@ final class GroupStorageTest {
         throw new AssertionError(thrown);
     });
     private final FairScheduler turns = new FairScheduler(nodeLoop, loops.background(),
-            _ -> false);
+            _ -> false, 1);
     private final LogMemory memory = new LogMemory(HOST_BYTES);
     private final List<GroupStorage> logs = Stream
             .generate(() -> new GroupStorage(() -> Snapshot.EMPTY, new SlabPool(0), 64 << 20,
