@@ -17,7 +17,6 @@ import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.time.TimerGrid;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,21 +26,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises the version of commands and state to the newest that all members know (ADR 11, ADR 13). It does so with a log entry, so that all
  * members change at the same point. The version never goes down: a member that does not know it stops at that entry. Server loop.
+ *
+ * @param startNanos when the member has started
  */
-public final class ClusterVersion {
+public record ClusterVersion(LocalMember member, LongToIntFunction versionOf, long startNanos) {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterVersion.class);
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
     /** So long after its own start, a member waits for those that have never served. Founders that start together may differ in release. */
     private static final long FOUNDERS_NANOS = Duration.ofSeconds(3).toNanos();
     private static final int UNDECIDED = 0;
-
-    private final LocalMember member;
-    private final IntSupplier lowest;
-
-    private ClusterVersion(LocalMember member, IntSupplier lowest) {
-        this.member = member;
-        this.lowest = lowest;
-    }
 
     /**
      * Manages the version on {@code member}. A member that has never served, and is silent, does not hold the version back.
@@ -50,14 +43,12 @@ public final class ClusterVersion {
      * @param versionOf the version that another member knows; 0 if this one has not learned it
      */
     public static ClusterVersion of(LocalMember member, int own, LongToIntFunction versionOf) {
-        long startNanos = member.nanos();
         return new ClusterVersion(member,
-                () -> lowest(member, id -> id == member.memberId() ? own : versionOf.applyAsInt(id),
-                        member.nanos() - startNanos < FOUNDERS_NANOS));
+                id -> id == member.memberId() ? own : versionOf.applyAsInt(id), member.nanos());
     }
 
-    private static int lowest(LocalMember member, LongToIntFunction versionOf,
-            boolean awaitsFounders) {
+    private int lowest() {
+        boolean awaitsFounders = member.nanos() - startNanos < FOUNDERS_NANOS;
         ConfState conf = member.status().confState();
         int[] versions;
         try (ReadView view = member.store().view()) {
@@ -107,7 +98,7 @@ public final class ClusterVersion {
         }
         int stored = stored();
         boolean decides = status.isLeader() || stored == AppliedRecord.UNKNOWN_VERSION;
-        if (decides && lowest.getAsInt() > stored) {
+        if (decides && lowest() > stored) {
             member.readIndex(RequestContext.NONE, member.loop(),
                     () -> maybeRaise(this::start, this::start),
                     _ -> start());
@@ -117,7 +108,7 @@ public final class ClusterVersion {
     }
 
     private void maybeRaise(Runnable done, Runnable failed) {
-        int next = lowest.getAsInt();
+        int next = lowest();
         if (next == UNDECIDED) {
             failed.run();
         } else if (next > stored()) {

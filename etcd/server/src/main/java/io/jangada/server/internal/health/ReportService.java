@@ -4,7 +4,6 @@ package io.jangada.server.internal.health;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
-import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -65,43 +64,33 @@ public record ReportService(Checkup checkup, RecentClients clients, BooleanSuppl
     }
 
     /** The gRPC service. */
-    public BindableService service(Predicate<Caller> isAdministrator, SpaceService scans) {
-        return new Methods(this, isAdministrator, scans);
+    public ServerServiceDefinition service(Predicate<Caller> isAdministrator, SpaceService scans) {
+        return ServerServiceDefinition.builder(NAME)
+                .addMethod(FINDINGS,
+                        Handler.unary(
+                                (context, _, out) -> sendFindings(context, isAdministrator, out)))
+                .addMethod(LEVELS, Handler.unary((_, _, out) -> send(forAnyone(), out)))
+                .addMethod(CLIENTS, Handler.unary((_, order, out) -> sendClients(order, out)))
+                .addMethod(SPACE, Handler.unary(scans::answer))
+                .build();
     }
 
-    private record Methods(ReportService reports,
-            Predicate<Caller> isAdministrator, SpaceService scans) implements BindableService {
-        @Override
-        public ServerServiceDefinition bindService() {
-            return ServerServiceDefinition.builder(NAME)
-                    .addMethod(FINDINGS,
-                            Handler.unary((context, _, out) -> findings(context, out)))
-                    .addMethod(LEVELS, Handler.unary((_, _, out) -> levels(out)))
-                    .addMethod(CLIENTS, Handler.unary((_, order, out) -> clients(order, out)))
-                    .addMethod(SPACE, Handler.unary(scans::answer))
-                    .build();
-        }
+    private void sendFindings(RequestContext context, Predicate<Caller> isAdministrator,
+            StreamObserver<StringValue> out) {
+        Caller caller = context.permit().caller();
+        send(checkup.afterTrials().thenApply(
+                report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
+                .thenApply(report -> report.json().toString()), out);
+    }
 
-        void findings(RequestContext context, StreamObserver<StringValue> out) {
-            Caller caller = context.permit().caller();
-            send(reports.checkup.afterTrials().thenApply(
-                    report -> isAdministrator.test(caller) ? report.forAdministrator() : report)
-                    .thenApply(report -> report.json().toString()), out);
-        }
-
-        void clients(StringValue order, StreamObserver<StringValue> out) {
-            reports.topJson(order.getValue()).ifPresentOrElse(
-                    json -> send(CompletableFuture.completedFuture(json), out),
-                    () -> out.onError(Status.INVALID_ARGUMENT
-                            .withDescription("jangada: cannot sort clients by \""
-                                    + Finding.cut(order.getValue()) + "\", only by "
-                                    + String.join(", ", ClientOrder.labels()))
-                            .asRuntimeException()));
-        }
-
-        void levels(StreamObserver<StringValue> out) {
-            send(reports.forAnyone(), out);
-        }
+    private void sendClients(StringValue order, StreamObserver<StringValue> out) {
+        topJson(order.getValue()).ifPresentOrElse(
+                json -> send(CompletableFuture.completedFuture(json), out),
+                () -> out.onError(Status.INVALID_ARGUMENT
+                        .withDescription("jangada: cannot sort clients by \""
+                                + Finding.cut(order.getValue()) + "\", only by "
+                                + String.join(", ", ClientOrder.labels()))
+                        .asRuntimeException()));
     }
 
     /** The heaviest clients, for an administrator; empty if no {@link ClientOrder} has the label {@code order}. */

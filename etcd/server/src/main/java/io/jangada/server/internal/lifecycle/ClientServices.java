@@ -122,7 +122,7 @@ final class ClientServices implements AutoCloseable {
                 new HealthService(member).bindService(),
                 Handlers.of(new StandbyService(member, auth, parts.origin(), platform.newRandom())),
                 new TraceService(parts.traces(), access).bindService(),
-                parts.reports().service(access::isRoot, space).bindService(),
+                parts.reports().service(access::isRoot, space),
                 ProtoReflectionServiceV1.newInstance().bindService())
                 .map(newDoor(parts, access)::guard).toList();
         parts.lazy().start(() -> watch.streamCount() > 0 || hub.figures().watchers() > 0);
