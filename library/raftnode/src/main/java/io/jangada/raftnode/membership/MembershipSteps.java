@@ -193,14 +193,16 @@ record MembershipSteps(Group group, Proposals<?> proposals, HandOver handOver, P
                     return NEXT;
                 }
                 // Active members may only be busy.
-                boolean areActive = then.toList().stream().filter(view::isActive).count() > then.size() / 2;
+                boolean areActive = then.toList().stream().filter(view::isActive)
+                        .count() > then.size() / 2;
                 return view.nowTick() < lastTick + (areActive ? 2 * patienceTicks : 0)
                         ? WAIT
                         : refused(ChangeRefusal.WOULD_LOSE_QUORUM, view,
                                 "too few active voters: a membership change needs a majority of both the current and"
                                         + " the future voters. The leader heard from "
                                         + active(view, then) + " of the future voters "
-                                        + then + " and " + active(view, now) + " of the current voters "
+                                        + then + " and " + active(view, now)
+                                        + " of the current voters "
                                         + now);
             }
 
@@ -288,7 +290,9 @@ record MembershipSteps(Group group, Proposals<?> proposals, HandOver handOver, P
                     removesThis = wanted.get().changes().stream()
                             .anyMatch(one -> one.type() == ConfChangeType.REMOVE_NODE
                                     && one.nodeId() == view.member());
-                    proposed = submit(wanted.get(), view);
+                    proposed = new CompletableFuture<>();
+                    proposals.proposeAsLeader(wanted.get(), proposed);
+                    var _ = proposed.thenRun(resume);
                 }
                 boolean hasTime = patience.lasts(view);
                 if (removesThis && view.isRemoved()) {
@@ -321,17 +325,6 @@ record MembershipSteps(Group group, Proposals<?> proposals, HandOver handOver, P
                 return WAIT;
             }
         };
-    }
-
-    private CompletableFuture<MembershipResult> submit(ConfChange change, MembershipView view) {
-        CompletableFuture<MembershipResult> result = new CompletableFuture<>();
-        if (view.leads()) {
-            proposals.proposeAsLeader(change, result);
-        } else {
-            proposals.propose(change, result);
-        }
-        var _ = result.thenRun(resume);
-        return result;
     }
 
     /** Waits briefly until no other call changes the voters: a new leader may just be finishing the call of its predecessor. */
