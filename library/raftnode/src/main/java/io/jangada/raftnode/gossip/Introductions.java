@@ -15,6 +15,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage.PageAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportAnswer;
 import io.jangada.raftnode.protocol.internal.PeerMessage.ReportPage;
 import io.jangada.raftnode.protocol.internal.Report;
+import io.jangada.raftnode.repair.PromiseLedger;
 import io.jangada.raftnode.repair.ReportedGroup;
 import io.jangada.raftnode.state.Groups;
 import io.jangada.raftnode.wire.internal.ProtocolVersion;
@@ -59,6 +60,7 @@ public final class Introductions {
     private final Consumer<Throwable> failed;
     private final Groups<ReportedGroup> groups;
     private final LossDetection losses;
+    private final PromiseLedger ledger;
     private final PeerVersions versions;
     private final PeerClocks clocks;
     private final PeerSkips skips;
@@ -79,11 +81,13 @@ public final class Introductions {
      * @param failed stops the host; called if another process runs as this member
      */
     public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection losses,
+            PromiseLedger ledger,
             PeerRemovals removals, EventLoop nodeLoop, PeerClocks clocks, PeerVersions versions,
             Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
         this.losses = losses;
+        this.ledger = ledger;
         this.removals = removals;
         this.nodeLoop = nodeLoop;
         this.failed = failed;
@@ -211,7 +215,7 @@ public final class Introductions {
     /** Handles the introduction of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, Introduction introduction, Consumer<PeerMessage> reply) {
         Report report = introduction.report();
-        Set<Long> changed = losses.remember(peer, report);
+        Set<Long> changed = ledger.remember(peer, report);
         boolean isFirst = !peers.isAccepted(peer);
         peers.introduced(peer, introduction);
         nodeLoop.execute(() -> {
@@ -238,7 +242,7 @@ public final class Introductions {
 
     /** Handles a page of {@code peer}. The network's thread calls this before it delivers the connection's next message. */
     public void receive(long peer, ReportPage page, Consumer<PeerMessage> reply) {
-        Set<Long> changed = losses.remember(peer, page);
+        Set<Long> changed = ledger.remember(peer, page);
         nodeLoop.execute(() -> {
             losses.receivePage(peer, page, reply);
             reportsChanged(peer, changed);

@@ -187,16 +187,6 @@ public final class LossDetection {
                 || before.isProvisional() != report.isProvisional();
     }
 
-    /** See {@link PromiseLedger#remember}. The network's thread. */
-    Set<Long> remember(long peer, Report report) {
-        return ledger.remember(peer, report);
-    }
-
-    /** See {@link PromiseLedger#remember}. The network's thread. */
-    Set<Long> remember(long peer, ReportPage page) {
-        return ledger.remember(peer, page);
-    }
-
     void receiveReport(long peer, Report report, Consumer<PeerMessage> reply) {
         check.receiveReport(peer, report);
         ledger.receiveReport(peer, report, reply);

@@ -42,7 +42,8 @@ record HostRepair(MemberFile memberFile, ValidGenerations generations, RecoveryN
                 peers.heartbeats(), groups.view(RunningNode::reads), loops.node());
         return new HostRepair(memberFile, generations,
                 new RecoveryNotices(generations, peers.known(), memberFile.saved().run()), volumes,
-                scope, ledger, detection, new Introductions(peers.known(), reported, detection,
+                scope, ledger, detection,
+                new Introductions(peers.known(), reported, detection, ledger,
                         removals, loops.node(), peers.clocks(), peers.versions(), failed));
     }
 }

@@ -33,7 +33,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -300,9 +299,9 @@ public final class OpenHost {
     private void stopAll() {
         peers.questions().close();
         disk.snapshots().directory().store().close();
-        List<CompletableFuture<?>> stopped = new ArrayList<>();
-        groups.all().forEach(group -> stopped.add(group.stop()));
-        CompletableFuture<?> _ = all(stopped)
+        CompletableFuture<?> _ = CompletableFuture
+                .allOf(groups.all().stream().map(RunningNode::stop)
+                        .toArray(CompletableFuture<?>[]::new))
                 .thenCompose(_ -> loops.fileTasks().close())
                 .whenComplete((_, _) -> loops.wal().execute(() -> {
                     isClosingFiles = true;
@@ -328,10 +327,6 @@ public final class OpenHost {
             LOGGER.log(Level.WARNING, "failed to close the " + what + ", continuing the shutdown",
                     e);
         }
-    }
-
-    private static CompletableFuture<Void> all(List<CompletableFuture<?>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
     }
 
     public void close() {
