@@ -303,9 +303,8 @@ public final class EntryApplier<R> implements AppliedIndex {
         if (!logged.data().isEmpty() && skipped.skips(logged.id())) {
             answers.skipped(logged.index());
             LOGGER.log(Level.WARNING,
-                    "entry skipped, because GroupConfig.skippedEntries lists it group=" + group.id()
-                            + " member=" + Long.toHexString(group.memberId()) + " index="
-                            + logged.index()
+                    "entry skipped, because GroupConfig.skippedEntries lists it" + group.logFields()
+                            + " index=" + logged.index()
                             + " term=" + logged.term());
             entry = skipped.standIn(logged);
         }

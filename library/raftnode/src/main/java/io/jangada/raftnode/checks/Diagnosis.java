@@ -84,17 +84,13 @@ public final class Diagnosis implements GroupPart {
                     "stack trace of the hung state machine call, on thread " + caller.getName());
             where.setStackTrace(caller.getStackTrace());
             LOGGER.log(group.level(Level.WARNING, "the state machine hangs"),
-                    "the state machine hangs: a call has not returned for 10 s" + fields()
+                    "the state machine hangs: a call has not returned for 10 s" + group.logFields()
                             + " hint=\"the stack trace shows where the call is blocked\"",
                     where);
         } else if (!hangs && before.hangs()) {
             LOGGER.log(group.level(Level.INFO, "the state machine no longer hangs"),
-                    "the state machine no longer hangs" + fields());
+                    "the state machine no longer hangs" + group.logFields());
         }
-    }
-
-    private String fields() {
-        return " group=" + group.id() + " member=" + Long.toHexString(group.memberId());
     }
 
     @Override

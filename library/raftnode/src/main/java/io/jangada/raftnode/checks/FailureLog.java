@@ -23,8 +23,7 @@ public record FailureLog(Group group, StateMachine<?> machine, EntryApplier<?> a
                 ? group.level(Level.ERROR, "group stopped by " + failure.getClass().getName())
                 : Level.ERROR;
         LOGGER.log(level,
-                "group stopped group=" + group.id() + " member="
-                        + Long.toHexString(group.memberId()) + entries() + ", its data is intact",
+                "group stopped" + group.logFields() + entries() + ", its data is intact",
                 failure);
     }
 

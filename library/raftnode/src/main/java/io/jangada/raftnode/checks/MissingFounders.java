@@ -31,8 +31,7 @@ final class MissingFounders {
         if (!isIdle() && group.nanos() - startNanos >= WARN_NANOS) {
             logged = right.missingFounders();
             LOGGER.log(group.level(Level.WARNING, "a new data directory waits for all voters"),
-                    explain(logged) + " group=" + group.id() + " member="
-                            + Long.toHexString(group.memberId()));
+                    explain(logged) + group.logFields());
         }
     }
 

@@ -79,10 +79,8 @@ final class PeerSkips {
                     + failure.get() + ADVICE));
         } else if (!hadDiffered && group.skipped().differs(peer)) {
             LOGGER.log(group.group().level(Level.ERROR, "members skip different entries"),
-                    "members differ in the entries that they skip group="
-                            + group.id() + " member=" + Long.toHexString(group.group().memberId())
-                            + " peer="
-                            + Long.toHexString(peer) + ADVICE);
+                    "members differ in the entries that they skip" + group.group().logFields()
+                            + " peer=" + Long.toHexString(peer) + ADVICE);
         }
     }
 }

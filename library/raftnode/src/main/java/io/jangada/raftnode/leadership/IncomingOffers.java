@@ -71,10 +71,7 @@ final class IncomingOffers {
             LOGGER.log(nextLeader.group().level(Level.WARNING, event), event
                     + ", so this member declines the leadership transfer: pass the same priorities to"
                     + " RaftNode.leaderPriorities on all members"
-                    + " group=" + nextLeader.group().id() + " member="
-                    + Long.toHexString(nextLeader.group().memberId())
-                    + " leader="
-                    + Long.toHexString(leader));
+                    + nextLeader.group().logFields() + " leader=" + Long.toHexString(leader));
         }
     }
 }

@@ -481,6 +481,11 @@ public final class Group {
         return members;
     }
 
+    /** The fields that name this member in a log line, each after a space. */
+    public String logFields() {
+        return " group=" + id() + " member=" + Long.toHexString(memberId);
+    }
+
     /** Calls {@link LogLevels#of} for this group. */
     public Level level(Level level, String event) {
         return levels.of(level, event, id());
