@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.membership;
 
-import static io.jangada.raftnode.membership.MembershipSteps.check;
+import static io.jangada.raftnode.membership.MembershipSteps.NEXT;
 import static io.jangada.raftnode.membership.MembershipSteps.together;
 import static io.jangada.raftnode.membership.MembershipSteps.when;
 
@@ -11,9 +11,9 @@ import io.jangada.raft.model.ConfChangeSingle;
 import io.jangada.raft.model.ConfChangeTransition;
 import io.jangada.raft.model.ConfChangeType;
 import io.jangada.raftnode.ChangeRefusal;
-import io.jangada.raftnode.ChangeResult;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.membership.AddressCheck.Claim;
+import io.jangada.raftnode.membership.MembershipStep.Verdict;
 import io.jangada.raftnode.protocol.internal.ChangeRequest;
 import io.jangada.raftnode.protocol.internal.MemberAddresses;
 import io.jangada.raftnode.state.MembershipView;
@@ -88,9 +88,9 @@ record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
 
     private List<MembershipStep> promote(long id) {
         return List.of(exclusive,
-                check(view -> view.config().isVoter(id)
+                view -> view.config().isVoter(id)
                         ? refusal(view, ChangeRefusal.ALREADY_THERE, id)
-                        : unlessMember(view, id)),
+                        : unlessMember(view, id),
                 steps.caughtUp(id), promotion(id, List.of()), steps.settled());
     }
 
@@ -104,9 +104,9 @@ record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
     private List<MembershipStep> replace(long dead, Member member, Duration within) {
         return List.of(exclusive, known(dead),
                 unlessThere(member, view -> view.config().isVoter(member.id())),
-                check(view -> view.member() == dead
+                view -> view.member() == dead
                         ? refusal(view, ChangeRefusal.LEADS, dead)
-                        : Optional.empty()),
+                        : NEXT,
                 present(member), asLearner(onLeader(), member, Bytes.EMPTY), steps.settled(),
                 steps.caughtUp(member, within), present(member),
                 swap(dead, member), steps.settled(),
@@ -120,7 +120,7 @@ record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
         Predicate<MembershipView> newWaits = view -> !view.config().isVoter(to.id());
         Predicate<MembershipView> leaves = view -> from == view.member();
         return List.of(exclusive, steps.settled(),
-                check(view -> unlessMovable(view, from, to.id())),
+                view -> unlessMovable(view, from, to.id()),
                 present(to), when(newWaits, asLearner(onLeader(), to, Bytes.EMPTY)),
                 when(newWaits, steps.caughtUp(to, change.within())), present(to),
                 when(leaves, quorumAfterSwap(from, to)),
@@ -140,38 +140,35 @@ record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
     }
 
     private static MembershipStep known(long id) {
-        return check(view -> unlessMember(view, id));
+        return view -> unlessMember(view, id);
     }
 
-    private static Optional<ChangeResult> unlessMovable(MembershipView view, long from, long to) {
+    private static Verdict unlessMovable(MembershipView view, long from, long to) {
         if (!view.config().isVoter(to)) {
             return unlessMember(view, from);
         }
         // An earlier call may just have made the joint change, in which both members vote.
         return view.config().incoming().contains(from) && view.config().incoming().size() > 2
                 ? refusal(view, ChangeRefusal.ALREADY_THERE, to)
-                : Optional.empty();
+                : NEXT;
     }
 
-    private static Optional<ChangeResult> refusal(MembershipView view, ChangeRefusal reason,
-            long id) {
-        return Optional.of(new ChangeResult.Refused(reason, view.leader(), describe(view, id)));
+    private static Verdict refusal(MembershipView view, ChangeRefusal reason, long id) {
+        return MembershipSteps.refused(reason, view, describe(view, id));
     }
 
-    private static Optional<ChangeResult> unlessMember(MembershipView view, long id) {
-        return view.isMember(id)
-                ? Optional.empty()
-                : refusal(view, ChangeRefusal.UNKNOWN_MEMBER, id);
+    private static Verdict unlessMember(MembershipView view, long id) {
+        return view.isMember(id) ? NEXT : refusal(view, ChangeRefusal.UNKNOWN_MEMBER, id);
     }
 
     private static MembershipStep onLeader() {
-        return view -> view.leads() ? MembershipSteps.NEXT : MembershipSteps.notLeader(view);
+        return view -> view.leads() ? NEXT : MembershipSteps.notLeader(view);
     }
 
     private MembershipStep unlessThere(Member member, Predicate<MembershipView> isThere) {
         return view -> {
             if (!isThere.test(view)) {
-                return MembershipSteps.NEXT;
+                return NEXT;
             }
             Member stored = steps.peers().book().member(member.id());
             String remedy = member.addresses().isEmpty() || stored.equals(member)
@@ -254,7 +251,7 @@ record MembershipPlans(MembershipSteps steps, MembershipStep exclusive) {
     private MembershipStep stepOut(long id, MembershipStep demotionGuard) {
         Predicate<MembershipView> votes = view -> view.config().incoming().contains(id);
         MembershipStep change = steps.propose(
-                view -> votes.test(view) ? demotionGuard.advance(view) : MembershipSteps.NEXT,
+                view -> votes.test(view) ? demotionGuard.advance(view) : NEXT,
                 view -> Optional.of(simple(single(votes.test(view)
                         ? ConfChangeType.ADD_LEARNER_NODE
                         : ConfChangeType.REMOVE_NODE, id), List.of())));

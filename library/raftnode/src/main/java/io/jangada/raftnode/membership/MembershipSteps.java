@@ -46,11 +46,6 @@ record MembershipSteps(Group group, Proposals<?> proposals, HandOver handOver, P
     static final Verdict NEXT = new Verdict.Next();
     static final Verdict WAIT = new Verdict.Wait();
 
-    /** Ends the call if {@code check} returns a result. */
-    static MembershipStep check(Function<MembershipView, Optional<ChangeResult>> check) {
-        return view -> check.apply(view).<Verdict>map(Verdict.End::new).orElse(NEXT);
-    }
-
     /** Runs {@code step} to its end if {@code isNeeded} holds when its turn comes. */
     static MembershipStep when(Predicate<MembershipView> isNeeded, MembershipStep step) {
         return new MembershipStep() {
