@@ -80,8 +80,7 @@ final class Steward {
         Slots owned = parent.machine().slots();
         if (owned.contains(upper.slots().from())) {
             Bytes command = Bytes.utf8("split " + upper.id() + " " + upper.slots().from());
-            onLeader(shard, parent,
-                    () -> parent.node().propose(command));
+            onLeader(shard, parent, () -> parent.node().propose(command));
         } else if (!owned.equals(Slots.NONE)) {
             LocalGroups.Running child = groups.run(upper, map);
             onLeader(shard, child, () -> child.node().readIndex()

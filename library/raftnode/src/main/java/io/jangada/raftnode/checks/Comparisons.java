@@ -52,8 +52,8 @@ public final class Comparisons implements GroupPart {
     private final List<Call> open = new ArrayList<>(0);
 
     /** @param version of this member's program; other versions may write the same state in another way */
-    public Comparisons(Group group, Inbox inbox, Questions questions,
-            OwnChecksum own, int version, boolean isComparable) {
+    public Comparisons(Group group, Inbox inbox, Questions questions, OwnChecksum own, int version,
+            boolean isComparable) {
         this.group = group;
         this.inbox = inbox;
         this.questions = questions;

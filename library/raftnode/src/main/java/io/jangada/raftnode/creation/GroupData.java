@@ -91,10 +91,9 @@ public record GroupData(long memberId, WalWriter writer, EventLoop walLoop,
             writeSnapshot(group, mark, state);
         }
         // A reset reserves room, so that the mark and the hard state share a batch.
-        writeNow(group, true, mark,
-                state == null
-                        ? new HardState(first.term(), 0, mark.index())
-                        : FirstTerm.created(first));
+        writeNow(group, true, mark, state == null
+                ? new HardState(first.term(), 0, mark.index())
+                : FirstTerm.created(first));
     }
 
     /** The start of a log with this member as the only voter. */

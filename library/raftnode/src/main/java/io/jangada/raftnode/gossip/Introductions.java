@@ -81,9 +81,8 @@ public final class Introductions {
      * @param failed stops the host; called if another process runs as this member
      */
     public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection losses,
-            PromiseLedger ledger,
-            PeerRemovals removals, EventLoop nodeLoop, PeerClocks clocks, PeerVersions versions,
-            Consumer<Throwable> failed) {
+            PromiseLedger ledger, PeerRemovals removals, EventLoop nodeLoop, PeerClocks clocks,
+            PeerVersions versions, Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
         this.losses = losses;

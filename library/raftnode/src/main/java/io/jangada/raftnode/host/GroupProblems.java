@@ -30,10 +30,9 @@ import java.util.stream.Collectors;
  * @param version of this member's program
  */
 public record GroupProblems(Group group, int version, Supplier<RaftStatus> status,
-        FailureLog failureLog,
-        Diagnosis diagnosis, CommitWatch commitWatch, FounderCheck founderCheck, WalWriter writer,
-        OtherHistories otherHistories, Snapshots snapshots, DataReplacement replacement,
-        Optional<FirstStates> firstStates) {
+        FailureLog failureLog, Diagnosis diagnosis, CommitWatch commitWatch,
+        FounderCheck founderCheck, WalWriter writer, OtherHistories otherHistories,
+        Snapshots snapshots, DataReplacement replacement, Optional<FirstStates> firstStates) {
 
     /** See {@code RaftNode.details}. */
     public GroupDetails details() {

@@ -18,9 +18,8 @@ import java.io.IOException;
 
 /** What a host knows about the other hosts, and its ways to reach them. Thread-safe. */
 record HostPeers(Network network, Peers known, PeerVersions versions, PeerClocks clocks,
-        StoredMembers storedMembers,
-        FormerGroups formerGroups, Heartbeats heartbeats, UnknownGroups unknownGroups,
-        Questions questions, LeaderBalancer balancer) {
+        StoredMembers storedMembers, FormerGroups formerGroups, Heartbeats heartbeats,
+        UnknownGroups unknownGroups, Questions questions, LeaderBalancer balancer) {
 
     static HostPeers open(HostSettings from, HostLoops loops, Network network, Run run,
             GroupRegistry groups, Heartbeats.Listener rowChanged) throws IOException {

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param sets null if the state machine has only streams
  * @param firstChecksum empty unless this member is one of several founders with a first state
  */
-record LoadedGroup(GroupLoader.Loaded log, EntryId end, EntryId leftOut,
-        Bindings bindings, OwnHistory history, @Nullable WorkingState<?> working,
-        @Nullable FileSets sets, OptionalLong firstChecksum, StartCheck check) {
+record LoadedGroup(GroupLoader.Loaded log, EntryId end, EntryId leftOut, Bindings bindings,
+        OwnHistory history, @Nullable WorkingState<?> working, @Nullable FileSets sets,
+        OptionalLong firstChecksum, StartCheck check) {
 
     /** Blocks while it reads the disk, and while {@code machine} loads its state. */
     static LoadedGroup load(OpenHost host, GroupConfig config, StateMachine<?> machine,

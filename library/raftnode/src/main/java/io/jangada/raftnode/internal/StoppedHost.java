@@ -337,8 +337,8 @@ public record StoppedHost(Disk disk, WalIdentity identity, Path walDirectory,
         }
     }
 
-    private StartPlan plan(GroupConfig config, StateMachine<?> machine,
-            SnapshotStore snapshots, StoredGroup log) throws IOException {
+    private StartPlan plan(GroupConfig config, StateMachine<?> machine, SnapshotStore snapshots,
+            StoredGroup log) throws IOException {
         return new StartCheck(config, log, directory(snapshots), machine, null, null, true, null)
                 .plan();
     }

@@ -95,8 +95,8 @@ public final class GroupLoader {
      * @param hasSaves whether the state is a {@code DirectoryState}
      */
     public record Host(long memberId, WalWriter writer, LogWriter marks, Agreement agreement,
-            LongConsumer lost, LongPredicate hadOthers,
-            LogLevels levels, Bindings bindings, boolean hasSaves) {}
+            LongConsumer lost, LongPredicate hadOthers, LogLevels levels, Bindings bindings,
+            boolean hasSaves) {}
 
     private static final long PAGE_BYTES = 1 << 20;
 

@@ -73,9 +73,8 @@ public final class Reads implements GroupPart {
      * @param run a random number for this start of the group
      * @param hasLoss whether this member has lost data, so that its state proves nothing; thread-safe
      */
-    public Reads(Group group, Inbox inbox, ApplyLoop applyLoop,
-            Storage storage, AppliedIndex applier, GroupClock clock, long run,
-            BooleanSupplier hasLoss) {
+    public Reads(Group group, Inbox inbox, ApplyLoop applyLoop, Storage storage,
+            AppliedIndex applier, GroupClock clock, long run, BooleanSupplier hasLoss) {
         this.hasLoss = hasLoss;
         this.group = group;
         this.inbox = inbox;

@@ -30,8 +30,8 @@ import java.util.concurrent.Executor;
  * @param rejoin repairs the peers
  * @param fileWork runs the tasks that write files
  */
-public record GroupRepair(Group group, Inbox inbox, Fence fence,
-        VotingRight votingRight, Rejoin rejoin, Bindings bindings,
+public record GroupRepair(Group group, Inbox inbox, Fence fence, VotingRight votingRight,
+        Rejoin rejoin, Bindings bindings,
         Executor fileWork) implements GroupPart, Snapshots.Repair {
 
     private static final Logger LOGGER = System.getLogger(GroupRepair.class.getName());

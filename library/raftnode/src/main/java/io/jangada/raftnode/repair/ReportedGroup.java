@@ -19,9 +19,9 @@ import java.util.Set;
  *
  * @param acknowledgements collects the promises of peers
  */
-public record ReportedGroup(Group group, Inbox inbox,
-        GroupStorage storage, Acknowledgements acknowledgements, FirstEntries firstEntries,
-        OtherHistories otherHistories, GroupRepair repair) {
+public record ReportedGroup(Group group, Inbox inbox, GroupStorage storage,
+        Acknowledgements acknowledgements, FirstEntries firstEntries, OtherHistories otherHistories,
+        GroupRepair repair) {
 
     public long id() {
         return group.id();

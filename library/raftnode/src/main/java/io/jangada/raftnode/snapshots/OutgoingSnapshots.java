@@ -52,8 +52,8 @@ final class OutgoingSnapshots {
     private boolean isStreamWanted;
     private boolean hasReadFailed;
 
-    OutgoingSnapshots(Group group, Inbox inbox, Network network,
-            Executor background, Meters meters) {
+    OutgoingSnapshots(Group group, Inbox inbox, Network network, Executor background,
+            Meters meters) {
         this.group = group;
         this.inbox = inbox;
         this.network = network;

@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param waiting shows the job until it gets its state
  */
 record SnapshotJob(Compaction compaction, Group group, Inbox inbox, Agreement agreement,
-        Bindings bindings, SnapshotStore store,
-        @Nullable FileSets sets, boolean isPersistent, boolean isForPeer, Meters meters,
-        Meters.Meter waiting) implements Consumer<StateSnapshot> {
+        Bindings bindings, SnapshotStore store, @Nullable FileSets sets, boolean isPersistent,
+        boolean isForPeer, Meters meters, Meters.Meter waiting) implements Consumer<StateSnapshot> {
 
     private static final Logger LOGGER = System.getLogger(SnapshotJob.class.getName());
 

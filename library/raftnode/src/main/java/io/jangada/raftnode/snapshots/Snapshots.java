@@ -92,9 +92,8 @@ public final class Snapshots implements GroupPart {
 
     public Snapshots(Group group, Inbox inbox, Shared host, @Nullable FileSets sets,
             @Nullable WorkingState<?> working, @Nullable RestoreMarks restoreMarks,
-            boolean isPersistent, EntryApplier<?> applier,
-            Retention retention, GroupPeers peers, Agreement agreement, Bindings bindings,
-            Repair repair) {
+            boolean isPersistent, EntryApplier<?> applier, Retention retention, GroupPeers peers,
+            Agreement agreement, Bindings bindings, Repair repair) {
         this.group = group;
         this.inbox = inbox;
         this.sets = sets;

@@ -108,9 +108,8 @@ public final class Group {
 
     /** A follower in {@code term} that knows no leader, and does not vote yet. For {@code standIn}, see {@link SkippedEntries#standIn}. */
     public Group(GroupConfig config, long memberId, Core core, long term, AppliedState applied,
-            PeerHealth health, OwnHistory history,
-            UnaryOperator<Entry> standIn, Clock clock, LogLevels levels,
-            Supplier<Listener> listener) {
+            PeerHealth health, OwnHistory history, UnaryOperator<Entry> standIn, Clock clock,
+            LogLevels levels, Supplier<Listener> listener) {
         this.config = config;
         this.health = health;
         this.history = history;

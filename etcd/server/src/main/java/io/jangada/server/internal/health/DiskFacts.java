@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * @param slowForce the latest slow force within {@link History#MEMORY}; zero if there was none
  * @param setAside the files and directories that it has set aside
  */
-record DiskFacts(List<Room> rooms, Duration forcing, Duration slowForce,
-        List<Path> setAside) {
+record DiskFacts(List<Room> rooms, Duration forcing, Duration slowForce, List<Path> setAside) {
 
     /** The member logs a force that takes so long. */
     static final Duration SLOW_FORCE = Duration.ofMillis(500);
