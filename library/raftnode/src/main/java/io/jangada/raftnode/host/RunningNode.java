@@ -140,7 +140,7 @@ public final class RunningNode<R> {
 
         // The core, the shared state, and the way in.
         var output = new CoreOutput();
-        var timeline = new Timeline(settings.tracing(), memberId, loops.clock());
+        var timeline = settings.tracing() ? new Timeline(memberId, loops.clock()) : Timeline.OFF;
         var core = new Core(loaded.newCore(config, settings, timeline.tracer(output)), output,
                 loops.suspendableClock(), output);
         var health = new PeerHealth(id, others.known(), others.heartbeats(),

@@ -93,6 +93,10 @@ public final class FirstElection {
         }
     }
 
+    boolean isOver() {
+        return over;
+    }
+
     /** Leaves out step 3. If the hosts tell each other who leads, that step would only let the timeouts race the first candidate. */
     public void skipNoTicks() {
         if (preVote) {

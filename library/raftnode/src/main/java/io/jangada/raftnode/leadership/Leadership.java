@@ -14,6 +14,7 @@ import io.jangada.raftnode.state.Sleep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** All that one group does about its leader beside Raft's own elections. Belongs to the node loop, except {@link #transfer} and the accessors. */
 public final class Leadership implements GroupPart {
@@ -22,11 +23,12 @@ public final class Leadership implements GroupPart {
     private final Group group;
     private final Inbox inbox;
     private final Sleep sleep;
-    private final FirstElection firstElection;
     private final NextLeader next;
     private final HandOver handOver;
     /** The open transfers to a named member. */
     private final List<Transfer> transfers = new ArrayList<>();
+    /** Null once it is over. */
+    private @Nullable FirstElection firstElection;
 
     public Leadership(Group group, Inbox inbox, Sleep sleep) {
         this.group = group;
@@ -94,11 +96,13 @@ public final class Leadership implements GroupPart {
     }
 
     private void hurryFirstElection(long nowTick) {
-        if (group.status().votes()) {
+        FirstElection first = firstElection;
+        if (first != null && group.status().votes()) {
             if (sleep.isPossible()) {
-                firstElection.skipNoTicks();
+                first.skipNoTicks();
             }
-            firstElection.tick(nowTick, sleep.likelyLeader(), group.status().confState());
+            first.tick(nowTick, sleep.likelyLeader(), group.status().confState());
+            firstElection = first.isOver() ? null : first;
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Collects what the peers have promised in a group, by their votes and acknowledgements. Thread-safe: a concurrent map. */
 public final class Acknowledgements {
     /** By peer, the highest term and index in its votes and acknowledgements since {@link #takePromise}. */
-    private final Map<Long, EntryId> promised = new ConcurrentHashMap<>();
+    private final Map<Long, EntryId> promised = new ConcurrentHashMap<>(2);
 
     /** Takes a message that counts. Records it as a promise if it grants a vote or acknowledges entries. */
     public void record(Message message) {

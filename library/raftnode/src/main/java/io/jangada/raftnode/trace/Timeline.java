@@ -29,6 +29,8 @@ public final class Timeline {
     static final int PLACES = 1 << 14;
     /** The length of the contexts that {@code ReadRounds} makes. */
     private static final int CONTEXT_BYTES = 3 * Long.BYTES;
+    /** For a host that does not trace. It stays empty, so all groups share it. */
+    public static final Timeline OFF = new Timeline(false, 0, () -> 0);
 
     private final boolean on;
     private final long self;
@@ -39,8 +41,12 @@ public final class Timeline {
     private final MessageCounts messages = new MessageCounts();
     private final Elections elections;
 
-    /** The timeline of a group on the member {@code self}. Unless it is {@code on}, it stays empty. */
-    public Timeline(boolean on, long self, Clock clock) {
+    /** The timeline of a group on the member {@code self}. */
+    public Timeline(long self, Clock clock) {
+        this(true, self, clock);
+    }
+
+    private Timeline(boolean on, long self, Clock clock) {
         this.on = on;
         this.self = self;
         node = new Track(clock, PLACES);
