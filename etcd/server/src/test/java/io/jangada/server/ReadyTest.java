@@ -54,7 +54,8 @@ class ReadyTest {
     private volatile boolean holdsChanges;
     /** While this is set, no member hears of a loss. A leader then ends no recovery. */
     private volatile boolean holdsReports;
-    private volatile boolean holdsAfterNextChange;
+    /** The ID of a member under repair whose first acknowledgement sets both of the above; 0 for none. */
+    private volatile long heldAfterSnapshot;
     /** The ID of a member that does not hear from the leader that a recovery is committed; 0 for none. */
     private volatile long uninformed;
     private volatile boolean dropsProposals;
@@ -101,18 +102,21 @@ class ReadyTest {
         assertReadyOnceItVotes();
     }
 
-    /* The recovery stops at each of its steps: the member is a voter that has lost data, and then a learner that has caught up. */
+    /* The repair stops at each step: the member is a voter that has lost data and follows no leader, and then a learner that has caught up. */
     private void assertReadyOnceItVotes() throws Exception {
         holdsChanges = true;
         EtcdServer server = members.start(subject, CorruptionConfig.DEFAULT);
-        while (member(subject).status().leader() == 0) {
+        while (!member(subject).hasLoss()) {
             members.put(leader, KEY, KEY);
         }
         assertThat(get(server, "/readyz/non_learner")).contains("does not vote yet");
         CompletableFuture<HttpResponse<String>> early = probe(server, "/readyz");
 
-        holdsAfterNextChange = true;
+        heldAfterSnapshot = member(subject).memberId();
         holdsChanges = false;
+        while (member(subject).hasLoss()) {
+            members.put(leader, KEY, KEY);
+        }
         members.put(subject, KEY, KEY);
         members.put(subject, KEY, KEY); // By now, the member has published its URLs.
         assertThat(early.get().statusCode()).isEqualTo(503);
@@ -121,7 +125,7 @@ class ReadyTest {
         assertThat(get(server, "/health")).contains("\"health\":\"true\"");
         assertThat(server.ready()).isNotDone();
 
-        holdsAfterNextChange = false;
+        heldAfterSnapshot = 0;
         holdsReports = false;
         holdsChanges = false;
         server.ready().get();
@@ -264,8 +268,7 @@ class ReadyTest {
     }
 
     private void send(Network network, long group, Message message) {
-        if (holdsAfterNextChange && message instanceof Message.AppendRequest append
-                && append.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL)) {
+        if (message instanceof Message.AppendResponse && message.from() == heldAfterSnapshot) {
             holdsChanges = true;
             holdsReports = true;
         }

@@ -64,7 +64,7 @@ public enum MemberCheck {
             return "this member is a learner";
         }
         boolean needsVote = status.leader() != 0 || probe.contains(LINEARIZABLE_READ);
-        if (needsVote && !status.votes()) {
+        if (member.hasLoss() || (needsVote && !status.votes())) {
             return MissingFounders.of(member).judge("this member")
                     .map(found -> found.text() + ". " + found.advice())
                     .orElse("this member does not vote yet");
