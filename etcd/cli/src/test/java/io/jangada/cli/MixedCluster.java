@@ -74,6 +74,8 @@ final class MixedCluster {
     private final Map<MemberProcess, Release> running = new HashMap<>();
     /** The members that lost their data and do not vote yet, each with the length of its log at the loss. */
     private final Map<MemberProcess, Integer> wiped = new HashMap<>();
+    /** The members that have run this build, each with the length of its log before that. */
+    private final Map<MemberProcess, Integer> upgraded = new HashMap<>();
 
     private MixedCluster(List<MemberProcess> members, List<Heap> heaps, Logins logins) {
         this.logins = logins;
@@ -210,6 +212,9 @@ final class MixedCluster {
     /** Starts a stopped member, and does not wait. */
     void launch(MemberProcess member, Release release) throws IOException {
         print("start " + name(member) + " with " + release);
+        if (release.equals(Release.THIS_BUILD)) {
+            upgraded.putIfAbsent(member, member.logged().length());
+        }
         member.launcher(release.launcher());
         member.start();
         running.put(member, release);
@@ -282,8 +287,8 @@ final class MixedCluster {
 
     /** Asserts that no member of this build has said that an upgrade cannot be undone. */
     void assertNoPointOfNoReturn() {
-        runningMembers().stream().filter(this::isUpgraded)
-                .forEach(one -> assertThat(one.logged()).doesNotContain(VERSION_RAISED));
+        upgraded.forEach((member, logLength) -> assertThat(member.logged().substring(logLength))
+                .doesNotContain(VERSION_RAISED));
     }
 
     /** Asserts that the running members have the same history up to the latest acknowledged write. */
