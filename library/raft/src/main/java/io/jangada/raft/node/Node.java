@@ -316,6 +316,7 @@ public final class Node {
     public void transferLeader(long target, Consumer<? super TransferOutcome> outcome,
             Consumer<? super TransferEnd> end) {
         submit(Request.refusable(core -> {
+            handler.beforeProposals();
             TransferOutcome begun = core.transferLeader(target);
             if (begun instanceof TransferOutcome.Accepted) {
                 transfers.add(target, end);
@@ -408,6 +409,9 @@ public final class Node {
                     raw.timeIs(clock.nanos(), clock.suspensions());
                 }
                 stepAll();
+                if (!proposals.held().isEmpty()) {
+                    handler.beforeProposals();
+                }
                 proposals.proposeAll();
                 handOut();
                 status = raw.basicStatus();
@@ -438,6 +442,10 @@ public final class Node {
     private void stepAll() {
         while (!batch.messages.isEmpty()) {
             Message message = batch.messages.remove();
+            handler.received(message);
+            if (message instanceof Message.Propose || message instanceof Message.TransferLeader) {
+                handler.beforeProposals();
+            }
             if (raw.step(message) instanceof StepOutcome.Dropped(DropReason reason)
                     && message instanceof Message.Propose proposed) {
                 handler.dropped(proposed, reason);
