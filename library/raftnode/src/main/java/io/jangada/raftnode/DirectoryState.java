@@ -3,6 +3,7 @@ package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.sessions.EntryContext;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -21,9 +22,21 @@ public interface DirectoryState<R> {
 
     /**
      * Applies {@code command}. The result and the new state must depend only on the state and the command. For an invalid command, return a
-     * result that says so: an exception stops the group on this member.
+     * result that says so: an exception stops the group on this member. Implement this method or {@link #apply(Bytes, ApplyContext)}.
      */
-    R apply(Bytes command) throws Exception;
+    default R apply(Bytes command) throws Exception {
+        throw EntryContext.missing(this, "apply");
+    }
+
+    /** Like {@link #apply(Bytes)}, which it calls by default. Only a state inside a {@link SessionStateMachine} gets this call. */
+    default R apply(Bytes command, ApplyContext context) throws Exception {
+        return apply(command);
+    }
+
+    /** Applies the timer {@code key}, under the rules of a command. A state that {@linkplain ApplyContext#schedule sets timers} must implement it. */
+    default void onTimer(String key, ApplyContext context) throws Exception {
+        throw EntryContext.unhandledTimer(this);
+    }
 
     /**
      * Names the log entry of the command that {@link #apply} gets next. It is the same on all members and in each replay. The indexes rise,

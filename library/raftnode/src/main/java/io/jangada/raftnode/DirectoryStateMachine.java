@@ -7,6 +7,7 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.snapshots.TreeStream;
 import io.jangada.raftnode.snapshots.WorkingState;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
 
     @Override
     public boolean isPersistent() {
+        SessionSearch.requireUnlessImplemented(state, DirectoryState.class, "apply", Bytes.class);
         working.reached();
         return true;
     }
@@ -80,7 +82,17 @@ public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
 
     @Override
     public R stage(Command command) throws IOException {
-        return working.apply(command);
+        return working.apply(command, null);
+    }
+
+    @Override
+    public R stage(Command command, ApplyContext context) throws IOException {
+        return working.apply(command, context);
+    }
+
+    @Override
+    public void onTimer(String key, ApplyContext context) throws IOException {
+        working.onTimer(key, context);
     }
 
     @Override

@@ -2,6 +2,7 @@
 package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.sessions.EntryContext;
 
 /**
  * A small state that fits into memory and into one byte array. It is the least that you need to
@@ -16,9 +17,21 @@ public interface MemoryState<R> {
     /**
      * Applies {@code command}. The result and the new state must depend only on the state and the
      * command, so that they are the same on all members. For an invalid command, return a result
-     * that says so.
+     * that says so. Implement this method or {@link #apply(Bytes, ApplyContext)}.
      */
-    R apply(Bytes command);
+    default R apply(Bytes command) {
+        throw EntryContext.missing(this, "apply");
+    }
+
+    /** Like {@link #apply(Bytes)}, which it calls by default. Only a state inside a {@link SessionStateMachine} gets this call. */
+    default R apply(Bytes command, ApplyContext context) {
+        return apply(command);
+    }
+
+    /** Applies the timer {@code key}, under the rules of a command. A state that {@linkplain ApplyContext#schedule sets timers} must implement it. */
+    default void onTimer(String key, ApplyContext context) {
+        throw EntryContext.unhandledTimer(this);
+    }
 
     /** Returns the whole state as bytes. */
     Bytes save();

@@ -8,6 +8,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
+import io.jangada.raftnode.sessions.SessionSearch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,6 +35,7 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
 
     @Override
     public boolean isPersistent() {
+        SessionSearch.requireUnlessImplemented(state, MemoryState.class, "apply", Bytes.class);
         return false;
     }
 
@@ -59,6 +61,18 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
             at = new AppliedState(batch.get(results.size() - 1).id(), at.confState());
         }
         return results;
+    }
+
+    @Override
+    public R apply(Command command, ApplyContext context) {
+        R result = state.apply(command.data(), context);
+        at = new AppliedState(command.id(), at.confState());
+        return result;
+    }
+
+    @Override
+    public void onTimer(String key, ApplyContext context) {
+        state.onTimer(key, context);
     }
 
     @Override

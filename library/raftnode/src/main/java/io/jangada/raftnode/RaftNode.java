@@ -55,7 +55,7 @@ public final class RaftNode<R> {
      * apply loop completes the future.
      *
      * @throws IllegalArgumentException if the command is larger than
-     *     {@link GroupLimits#proposalBytesMax}
+     *     {@link GroupLimits#proposalBytesMax}, or the state machine's {@link Schema} cannot decode it
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command) {
         return propose(command, 1);
@@ -237,11 +237,7 @@ public final class RaftNode<R> {
      * @throws IllegalArgumentException if {@code within} is not positive, or above a year
      */
     public CompletableFuture<StateComparison> compareMembers(Duration within) {
-        if (within.compareTo(Duration.ZERO) <= 0 || within.toDays() > 365) {
-            throw new IllegalArgumentException(
-                    "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
-        }
-        return running.get().comparisons().request(within);
+        return running.get().comparisons().request(Timeouts.check("within", within));
     }
 
     /**

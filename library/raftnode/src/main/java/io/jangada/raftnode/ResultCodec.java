@@ -5,7 +5,7 @@ import io.jangada.raft.model.Bytes;
 
 /**
  * Converts results to bytes and back. The session table and snapshots keep results in this form, to
- * answer repeated calls. Called by the apply loop.
+ * answer repeated calls. Called by the apply loop. Each {@link Codec} is one.
  *
  * @param <R> the state machine's result
  */

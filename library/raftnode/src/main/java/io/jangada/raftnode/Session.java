@@ -45,7 +45,7 @@ public final class Session<R> {
      * @param within the time for all attempts together, rounded up to the group's next tick
      * @return {@code Refused} only if no attempt was applied, or ever will be. {@code Unknown} if an attempt is in doubt, and the time has
      *     passed, the session has expired, or this member has stopped or left the group. A further call could then apply the command again
-     * @throws IllegalArgumentException if the command is too large, or {@code within} is not from 1 ns to 365 days
+     * @throws IllegalArgumentException if the command is too large or does not fit the {@link Schema}, or {@code within} is not from 1 ns to 365 days
      */
     public static <R> CompletableFuture<ProposalResult<R>> callOnce(RaftNode<SessionAnswer<R>> node,
             Bytes command, Duration within) {
@@ -56,10 +56,7 @@ public final class Session<R> {
     @SuppressWarnings("unchecked") // The result is taken out of a SessionAnswer<R>.
     public static <R> CompletableFuture<ProposalResult<R>> callOnce(RaftNode<SessionAnswer<R>> node,
             Bytes command, int version, Duration within) {
-        if (within.compareTo(Duration.ZERO) <= 0 || within.toDays() > 365) {
-            throw new IllegalArgumentException(
-                    "the timeout 'within' is " + within + ", must be between 1 ns and 365 days");
-        }
+        Timeouts.check("within", within);
         return node.running().ownSession().call(requireNonNull(command, "command"), version, within)
                 .thenApply(result -> (ProposalResult<R>) result);
     }

@@ -56,7 +56,7 @@ public final class SessionCall<R> {
             return CompletableFuture.completedFuture(before);
         }
         var attempt = node.running().sessions().propose(calls.encode(number, command),
-                version);
+                node.running().proposals().neededVersion(command, version));
         attempts.incrementAndGet();
         return attempt.thenApply(result -> {
             boolean others = attempts.decrementAndGet() > 0;

@@ -8,11 +8,13 @@ import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
 import io.jangada.raftnode.loops.Interrupts;
 import io.jangada.raftnode.sessions.ChangedRows;
+import io.jangada.raftnode.sessions.EntryContext;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.raftnode.sessions.SessionRows;
 import io.jangada.raftnode.sessions.SessionSearch;
 import io.jangada.raftnode.sessions.SessionSetup;
 import io.jangada.raftnode.sessions.SessionTable;
+import io.jangada.raftnode.sessions.TimerTable;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that applies each call of a {@link Session} exactly once, however often a client
@@ -31,8 +34,9 @@ import java.util.Optional;
  * state machine, which needs no knowledge of sessions. The table of sessions is part of the
  * replicated state: snapshots include it, and {@link SessionLimits} bounds it.
  *
- * <p>The wrapped state machine gets one command at a time. If it has its own storage, it must be a {@link StagedStateMachine}, which stores
- * its state and the table in one atomic write. A {@link DirectoryStateMachine} is one.
+ * <p>The wrapped state machine gets one command at a time, with an {@link ApplyContext}. This class keeps the group's time and timers beside
+ * the table. If the wrapped state machine has its own storage, it must be a {@link StagedStateMachine}, which stores all of that in one
+ * atomic write. A {@link DirectoryStateMachine} is one.
  *
  * <p>If the group has run without sessions, call {@link #addedInVersion}. A state machine around this one must forward each call of
  * {@link #isPersistent} on the caller's thread: the host finds the sessions by that call.
@@ -45,6 +49,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private final StateMachine<R> machine;
     private final ResultCodec<R> codec;
     private final SessionTable table;
+    private final TimerTable timers;
+    private final EntryContext context;
     private final SessionSetup setup;
     private final OneByOne<SessionAnswer<R>> oneByOne = new OneByOne<>();
     /** The position of a state machine in memory, which does not see every entry. */
@@ -61,7 +67,16 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
      */
     public SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec,
             SessionLimits limits) {
-        this(machine, codec, new SessionSetup(limits, 0));
+        this(machine, codec, new SessionSetup(limits, 0, null));
+    }
+
+    /**
+     * Like {@link #SessionStateMachine(StateMachine, ResultCodec, SessionLimits)}, for a {@link TypedGroup}. However a command reaches this
+     * member, the member proposes it only if {@code schema} can decode it, and stamps it with the version that the schema names.
+     */
+    public SessionStateMachine(StateMachine<R> machine, Schema<?, R, ?, ?> schema,
+            SessionLimits limits) {
+        this(machine, schema.results(), new SessionSetup(limits, 0, schema));
     }
 
     private SessionStateMachine(StateMachine<R> machine, ResultCodec<R> codec, SessionSetup setup) {
@@ -74,6 +89,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         this.codec = codec;
         this.setup = setup;
         table = new SessionTable(setup.limits());
+        timers = new TimerTable(table::addTimers);
+        context = new EntryContext(timers, setup.signals());
     }
 
     /**
@@ -90,7 +107,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                     + ", must be at least 2: pass the version of your application that introduces sessions. It"
                     + " must be higher than the last version without sessions");
         }
-        return new SessionStateMachine<>(machine, codec, new SessionSetup(setup.limits(), version));
+        return new SessionStateMachine<>(machine, codec, setup.addedIn(version));
     }
 
     /**
@@ -129,6 +146,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         if (recovered.index() > 0) {
             loadRows();
         }
+        setup.signals().jumpTo(recovered.index());
         return recovered;
     }
 
@@ -137,6 +155,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         SessionSearch.reached(setup);
         at = first;
         machine.initialize(first);
+        setup.signals().jumpTo(first.index());
     }
 
     @Override
@@ -144,7 +163,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         List<SessionAnswer<R>> answers = machine instanceof StagedStateMachine<R> staged
                 ? stageAndCommit(staged, batch)
                 : oneByOne.apply(batch, this::applyOne);
-        setup.publish(table);
+        setup.publish(table, timers);
         return answers;
     }
 
@@ -156,6 +175,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         try {
             maybeLoad(staged);
             table.recordIn(changes);
+            timers.recordIn(changes);
             for (Command command : batch) {
                 answers.add(applyOne(command));
                 Interrupts.clear();
@@ -166,14 +186,24 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
             throw new UncheckedIOException(e);
         } finally {
             table.recordIn(null);
+            timers.recordIn(null);
         }
     }
 
     private void maybeLoad(StagedStateMachine<R> staged) throws IOException {
         if (!isLoaded) {
             SessionRows rows = new SessionRows();
-            staged.readSessionRows(rows::add);
+            timers.clear();
+            staged.readSessionRows((key, value) -> {
+                if (!timers.maybeLoad(key, value)) {
+                    rows.add(key, value);
+                }
+            });
             rows.loadInto(table);
+            if (table.hasTimers() != timers.isStarted()) {
+                throw new IOException("the stored timers are incomplete: readSessionRows must"
+                        + " return every record that was passed to commit");
+            }
             isLoaded = true;
         }
     }
@@ -220,6 +250,19 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                 table.skip(call);
                 yield new SessionAnswer.Forgotten<>();
             }
+            // Nobody waits for the answers to these entries.
+            case SessionCommand.Elapsed(long millis) -> {
+                timers.advance(millis);
+                yield new SessionAnswer.Forgotten<>();
+            }
+            case SessionCommand.Fire() -> {
+                timers.takeDue().ifPresent(key -> fire(id, key));
+                yield new SessionAnswer.Forgotten<>();
+            }
+            case SessionCommand.SkippedFire() -> {
+                var _ = timers.takeDue();
+                yield new SessionAnswer.Forgotten<>();
+            }
         };
     }
 
@@ -245,12 +288,26 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     private R applyNow(EntryId id, Bytes body) {
         Command command = new Command(id, body);
+        context.open(id);
         try {
             return machine instanceof StagedStateMachine<R> staged
-                    ? staged.stage(command)
-                    : machine.apply(List.of(command)).getFirst();
+                    ? staged.stage(command, context)
+                    : machine.apply(command, context);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            context.close();
+        }
+    }
+
+    private void fire(EntryId id, String key) {
+        context.open(id);
+        try {
+            machine.onTimer(key, context);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            context.close();
         }
     }
 
@@ -265,8 +322,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         if (isPersistent()) {
             return machine.snapshot();
         }
-        if (setup.isAdded() && !table.isUsed()) {
-            return new Both(at, Bytes.EMPTY, machine.snapshot()); // A member without sessions may need it.
+        if (setup.isAdded() && !table.isUsed() && !table.hasTimers()) {
+            return new WithTables(at, Bytes.EMPTY, null, machine.snapshot()); // A member without sessions may need it.
         }
         ByteArrayOutputStream sessions = new ByteArrayOutputStream();
         if (setup.isAdded()) {
@@ -279,7 +336,8 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
                     "internal error: writing the session table to a byte array failed; please report this error",
                     e);
         }
-        return new Both(at, Bytes.wrap(sessions.toByteArray()), machine.snapshot());
+        return new WithTables(at, Bytes.wrap(sessions.toByteArray()),
+                table.hasTimers() ? timers.copy() : null, machine.snapshot());
     }
 
     @Override
@@ -289,6 +347,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         unload();
         machine.restore(state, isPersistent() ? in : restoreTable(in));
         loadRows();
+        setup.signals().jumpTo(state.index());
     }
 
     /** Returns the rest of the snapshot. */
@@ -299,8 +358,12 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         if (bare.isPresent()) {
             return bare.get();
         }
-        table.readFrom(new DataInputStream(in));
-        setup.publish(table);
+        var tables = new DataInputStream(in);
+        table.readFrom(tables);
+        if (table.hasTimers()) {
+            timers.readFrom(tables);
+        }
+        setup.publish(table, timers);
         return in;
     }
 
@@ -308,14 +371,15 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private void loadRows() throws IOException {
         if (machine instanceof StagedStateMachine<R> staged) {
             maybeLoad(staged);
-            setup.publish(table);
+            setup.publish(table, timers);
         }
     }
 
     private void unload() throws IOException {
         isLoaded = false;
         new SessionRows().loadInto(table);
-        setup.publish(table);
+        timers.clear();
+        setup.publish(table, timers);
     }
 
     @Override
@@ -323,10 +387,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         unload();
         machine.restoreFiles(state, directory);
         loadRows();
+        setup.signals().jumpTo(state.index());
     }
 
-    /** The table, followed by the state of the wrapped machine. */
-    private record Both(AppliedState at, Bytes sessions,
+    /** The sessions and the timers, followed by the state of the wrapped machine. */
+    private record WithTables(AppliedState at, Bytes sessions, TimerTable.@Nullable Copy timers,
             StateSnapshot state) implements StateSnapshot {
         @Override
         public void persist() {}
@@ -334,6 +399,9 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         @Override
         public void writeTo(OutputStream out) throws IOException {
             out.write(sessions.toByteArray());
+            if (timers != null) {
+                timers.writeTo(out);
+            }
             state.writeTo(out);
         }
 

@@ -3,6 +3,8 @@ package io.jangada.raftnode;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.EntryId;
+import io.jangada.raftnode.sessions.EntryContext;
+import io.jangada.raftnode.sessions.SessionSearch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -16,8 +18,8 @@ import java.util.function.BiConsumer;
  * and then commits all of them together with the changes of the session table. So after a crash, the storage has both a command's effects
  * and the record of its call, or neither (Raft thesis 6.3).
  *
- * <p>The session table is a set of rows, whose keys and values the state machine need not understand. Keep them apart from your own keys,
- * and from the rows of other groups. They are part of the state: snapshots must include them, and a restore must replace them.
+ * <p>The session table and the timers are a set of rows, whose keys and values the state machine need not understand. Keep them apart from
+ * your own keys, and from the rows of other groups. They are part of the state: snapshots must include them, and a restore must replace them.
  *
  * <p>Threads: see {@link StateMachine}.
  *
@@ -28,8 +30,19 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
     /**
      * Applies {@code command} to the pending write, and changes nothing in the storage. It must see the effects of the commands that were
      * staged before it. If the batch fails, no commit follows, and the group stops; {@link #recover} must then drop the pending write.
+     * Implement this method or {@link #stage(Command, ApplyContext)}.
      */
-    R stage(Command command) throws IOException;
+    default R stage(Command command) throws IOException {
+        throw EntryContext.missing(this, "stage");
+    }
+
+    /**
+     * Like {@link #stage(Command)}, which it calls by default. Only a {@link SessionStateMachine} makes this call. {@link #onTimer} adds its
+     * effects to the pending write in the same way.
+     */
+    default R stage(Command command, ApplyContext context) throws IOException {
+        return stage(command);
+    }
 
     /**
      * Stores the staged effects, the changed rows and the position in one atomic write, which need not be durable yet. There may be no
@@ -50,6 +63,8 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
     /** Always true. */
     @Override
     default boolean isPersistent() {
+        SessionSearch.requireUnlessImplemented(this, StagedStateMachine.class, "stage",
+                Command.class);
         return true;
     }
 

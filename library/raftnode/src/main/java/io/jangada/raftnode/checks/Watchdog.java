@@ -9,6 +9,7 @@ import io.jangada.raftnode.loops.ApplyLoop;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.ApplyWaits;
 import io.jangada.raftnode.loops.ProgressMeter;
+import io.jangada.raftnode.loops.RunningClock;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Stalls;
@@ -29,9 +30,11 @@ import java.util.function.Supplier;
 /**
  * Checks the progress of this host's disk and apply loops twice a second. It tells the peers what stalls, so that they give this host no
  * leaders. It hands over the groups that must not lead here, also the sleeping ones. {@link ApplyHealth} judges each apply loop, and the
- * disk has the same time limits. It also sets the pace of the {@link SaveWatch}. Belongs to the node loop.
+ * disk has the same time limits. It also sets the pace of the {@link SaveWatch} and the {@link RunningClock}.
+ * Belongs to the node loop.
  */
-public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, ApplyPool apply,
+public record Watchdog(EventLoop nodeLoop, RunningClock clock, SaveWatch saves, ProgressMeter disk,
+        ApplyPool apply,
         Peers peers,
         Introductions introductions, Groups<Watched> groups) {
 
@@ -44,6 +47,7 @@ public record Watchdog(EventLoop nodeLoop, SaveWatch saves, ProgressMeter disk, 
     }
 
     private void check() {
+        clock.check();
         int diskChecks = disk.check();
         ApplyWaits waits = apply.check();
         // A healthy host does not visit its groups.

@@ -18,8 +18,10 @@ import io.jangada.raftnode.snapshots.Snapshots;
 import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupEvent;
 import io.jangada.raftnode.state.Inbox;
+import io.jangada.raftnode.timers.Timekeeper;
 import io.jangada.raftnode.trace.Timeline;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves one group's work between its core and the world (etcd: raftNode). There are four paths:
@@ -37,7 +39,8 @@ import java.util.List;
  */
 record GroupEngine(Group group, Proposals<?> proposals, Reads reads, MembershipCalls membership,
         Outbox outbox, GroupLog log, LazyApplies applies, ConfChanges confChanges,
-        Snapshots snapshots, Compaction compaction, HostNews news, Timeline timeline,
+        Snapshots snapshots, Compaction compaction, @Nullable Timekeeper timekeeper, HostNews news,
+        Timeline timeline,
         LogListeners logListeners, EventLoop nodeLoop) implements Inbox.Engine {
 
     /** About the number of batches that a busy group has in flight: one each to send, to save, to apply and to answer. */
@@ -159,7 +162,7 @@ record GroupEngine(Group group, Proposals<?> proposals, Reads reads, MembershipC
         membership.advance(); // A change of members may wait for these entries.
     }
 
-    /** Tells the core that the state machine has reached {@code index}. That may make a snapshot due. */
+    /** Tells the core that the state machine has reached {@code index}. That may make a snapshot or a timer due. */
     private void applied(List<StorageApply> done, long index) {
         for (int i = 0; i < done.size(); i++) {
             node().step(done.get(i).done());
@@ -169,6 +172,9 @@ record GroupEngine(Group group, Proposals<?> proposals, Reads reads, MembershipC
         proposals.lost().applied(term);
         group.termApplied(term);
         compaction.applied(index, bytes);
+        if (timekeeper != null) {
+            timekeeper.advance();
+        }
     }
 
     private void restored(GroupEvent.Restored done) {

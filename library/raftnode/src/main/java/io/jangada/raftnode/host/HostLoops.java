@@ -6,9 +6,11 @@ import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.GroupClock;
 import io.jangada.raftnode.loops.LogBursts;
+import io.jangada.raftnode.loops.RunningClock;
 import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.loops.WorkCount;
 import io.jangada.raftnode.protocol.internal.Run;
+import io.jangada.raftnode.state.ApplyHealth;
 import io.jangada.raftnode.trace.Instruments;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -23,7 +25,8 @@ import java.util.stream.Stream;
  * @param fileTasks counts those tasks. A closing host waits for them: the directory's next owner must find the files at rest
  */
 record HostLoops(EventLoop node, EventLoop wal, ApplyPool apply, Executor fileWork,
-        WorkCount fileTasks, Clock clock, GroupClock suspendableClock, TickQueue ticks,
+        WorkCount fileTasks, Clock clock, GroupClock suspendableClock, RunningClock runningClock,
+        TickQueue ticks,
         LogBursts bursts, Instruments instruments) {
 
     static HostLoops of(HostSettings from, EventLoop node, EventLoop wal, Run run,
@@ -34,7 +37,8 @@ record HostLoops(EventLoop node, EventLoop wal, ApplyPool apply, Executor fileWo
                 new ApplyPool(from.loops(), from.memberId(), from.applyThreads(), groupCount,
                         failed),
                 task -> fileTasks.maybeExecute(from.loops().background(), task), fileTasks, clock,
-                new GroupClock(clock), new TickQueue(node, clock, run.nonce() >>> Integer.SIZE),
+                new GroupClock(clock), new RunningClock(clock, ApplyHealth.CHECK_INTERVAL),
+                new TickQueue(node, clock, run.nonce() >>> Integer.SIZE),
                 new LogBursts(from.memberId(), node), new Instruments(from.metrics(), clock));
     }
 

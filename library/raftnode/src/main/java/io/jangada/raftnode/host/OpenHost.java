@@ -159,7 +159,8 @@ public final class OpenHost {
                 peers.balancer(), peers.unknownGroups(), newGroups, repair.recoveries()));
         repair.introductions().start();
         new SlowDisk(disk.writer()::forcingNanos, this::diskSlow).watch(loops.node());
-        new Watchdog(loops.node(), disk.snapshots().watch(), disk.writer().stalls(), loops.apply(),
+        new Watchdog(loops.node(), loops.runningClock(), disk.snapshots().watch(),
+                disk.writer().stalls(), loops.apply(),
                 peers.known(), repair.introductions(), groups.view(RunningNode::watched)).watch();
     }
 

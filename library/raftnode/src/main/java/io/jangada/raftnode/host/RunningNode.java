@@ -44,6 +44,7 @@ import io.jangada.raftnode.proposals.OwnSession;
 import io.jangada.raftnode.proposals.Proposals;
 import io.jangada.raftnode.proposals.SessionProposals;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
+import io.jangada.raftnode.reads.KeyWaits;
 import io.jangada.raftnode.reads.Reads;
 import io.jangada.raftnode.repair.Fence;
 import io.jangada.raftnode.repair.FounderCheck;
@@ -67,6 +68,7 @@ import io.jangada.raftnode.state.GroupStatus;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.state.Sleep;
 import io.jangada.raftnode.storage.GroupStorage;
+import io.jangada.raftnode.timers.Timekeeper;
 import io.jangada.raftnode.trace.Timeline;
 import io.jangada.raftnode.trace.internal.Inside;
 import io.jangada.raftnode.trace.internal.LogListener;
@@ -75,6 +77,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -102,6 +105,8 @@ public final class RunningNode<R> {
     private final Proposals<R> proposals;
     private final SessionProposals<R> sessions;
     private final OwnSession ownSession;
+    /** Null unless the state machine has sessions. */
+    private final @Nullable KeyWaits waits;
     private final Comparisons comparisons;
     private final GroupProblems problems;
     private final GroupRecovery recovery;
@@ -184,6 +189,11 @@ public final class RunningNode<R> {
         sessions = new SessionProposals<>(group, proposals, setup, others.clocks(),
                 loops.bursts());
         ownSession = new OwnSession(group, inbox, sessions);
+        waits = setup == null ? null : new KeyWaits(group, inbox, reads, setup.signals());
+        Timekeeper timekeeper = setup == null
+                ? null
+                : new Timekeeper(group, inbox, setup, proposals, applier, loops.runningClock(),
+                        others.heartbeats());
 
         // Lost data, and checks of the program.
         var oldData = new OldData(disk.snapshots().directory(), disk.writer().stored(id),
@@ -220,18 +230,19 @@ public final class RunningNode<R> {
         var applies = new LazyApplies(group.laziness(), memberId, applier);
         var news = new HostNews(group, inbox, sleep, proposals.lost(), repair, replacement,
                 diagnosis, snapshots, timeline);
-        List<GroupPart> all = Stream.concat(
-                Stream.of(news, sleep, outbox, applies, sessions, ownSession, proposals, reads,
+        List<GroupPart> all = Stream
+                .<GroupPart>of(news, sleep, outbox, applies, sessions, ownSession, proposals, reads,
                         repair, replacement, membership, log,
                         new IdleMemory(inbox, log, compaction, applier, proposals), compaction,
                         snapshots, comparisons, diagnosis, commitWatch, leadership,
-                        founderCheck),
-                firstStates.stream()).toList();
+                        founderCheck, firstStates.orElse(null), waits, timekeeper)
+                .filter(Objects::nonNull).toList();
         parts = new GroupParts(group, all, log, sleep, repair, leadership, membership,
                 losses.introductions(), others.balancer(), failureLog, new GuardedFuture<>());
         engine = new GroupEngine(group, proposals, reads, membership, outbox, log, applies,
                 new ConfChanges(group, inbox, applier, peers, repair, others.formerGroups()),
-                snapshots, compaction, news, timeline, new LogListeners(), loops.node());
+                snapshots, compaction, timekeeper, news, timeline, new LogListeners(),
+                loops.node());
 
         storage.flow().wakeWith(() -> inbox.handle(new GroupEvent.TurnBegan()));
         snapshots.dropBefore(storage.firstIndex());
@@ -385,6 +396,14 @@ public final class RunningNode<R> {
         return proposals;
     }
 
+    /** Throws unless the state machine has sessions. */
+    public KeyWaits waits() {
+        if (waits == null) {
+            throw SessionSearch.hidden();
+        }
+        return waits;
+    }
+
     public SessionProposals<R> sessions() {
         return sessions;
     }
@@ -464,6 +483,20 @@ public final class RunningNode<R> {
         @Override
         public void handle(Ready ready) {
             engine.handle(ready);
+        }
+
+        @Override
+        public void received(Message message) {
+            if (engine.timekeeper() != null) {
+                engine.timekeeper().received(message);
+            }
+        }
+
+        @Override
+        public void beforeProposals() {
+            if (engine.timekeeper() != null) {
+                engine.timekeeper().beforeProposals();
+            }
         }
 
         @Override

@@ -3,11 +3,16 @@ package io.jangada.raftnode.internal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.QueryResult;
+import io.jangada.raftnode.Schema;
+import io.jangada.raftnode.WaitResult;
 import io.jangada.raftnode.host.RunningNode;
+import io.jangada.raftnode.reads.KeyWaits;
 import io.jangada.raftnode.sessions.OpenCalls;
 import io.jangada.raftnode.sessions.SessionCommand;
 import io.jangada.wal.WalIdentity;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Proposes the commands of sessions whose clients run in other processes. The commands carry this member's time of day, so a client's wrong
@@ -67,6 +72,22 @@ public final class RemoteSessions<R> {
 
     public CompletableFuture<ProposalResult<R>> propose(Bytes call, int version) {
         return node.sessions().propose(call, version);
+    }
+
+    /** The version that {@code command} needs. Throws an {@link IllegalArgumentException} if the group's schema cannot decode it. */
+    public int neededVersion(Bytes command, int version) {
+        return node.proposals().neededVersion(command, version);
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless the group's state machine has {@code schema}. */
+    public void requireSchema(Schema<?, ?, ?, ?> schema) {
+        node.sessions().requireSchema(schema);
+    }
+
+    /** Waits for a signal of {@code key}, for a client that can move to another member. The returned task drops the wait. */
+    public Runnable await(Bytes key, long afterIndex, long withinNanos,
+            Consumer<QueryResult<WaitResult>> caller) {
+        return node.waits().begin(new KeyWaits.Request(key, afterIndex, withinNanos, true), caller);
     }
 
     /** This member's time of day. */

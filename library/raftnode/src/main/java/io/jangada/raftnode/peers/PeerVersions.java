@@ -12,8 +12,8 @@ public record PeerVersions(int own, Peers peers) {
         return last == null ? 0 : last.programVersion();
     }
 
-    /** Whether one of {@code members} runs a release without history IDs. */
-    public boolean lacksHistories(Set<Long> members) {
+    /** Whether one of {@code members} is known to run release 0.7.0, which has neither history IDs nor timers. */
+    public boolean hasOlderRelease(Set<Long> members) {
         return members.stream()
                 .anyMatch(id -> peers.introduction(id) != null && !peers.knowsHistories(id));
     }

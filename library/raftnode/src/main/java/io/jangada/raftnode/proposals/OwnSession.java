@@ -73,9 +73,9 @@ public final class OwnSession implements GroupPart {
 
     /** See {@code Session.callOnce}. Any thread. */
     public CompletableFuture<ProposalResult<?>> call(Bytes command, int version, Duration within) {
-        proposals.checkCall(command);
+        int needed = proposals.checkCall(command, version);
         // The caller may change the array behind its command.
-        Call call = new Call(Bytes.copyOf(command.asByteBuffer()), version,
+        Call call = new Call(Bytes.copyOf(command.asByteBuffer()), needed,
                 group.nanos() + within.toNanos());
         if (group.isStopped()) {
             call.result.complete(refused(DropReason.STOPPED));

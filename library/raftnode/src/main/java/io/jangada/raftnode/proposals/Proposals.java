@@ -111,15 +111,28 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
      * Proposes a command that needs {@code version} of the program.
      *
      * @param term the term in which this member must lead; 0 for any leader
-     * @throws IllegalArgumentException if the command is too large
+     * @throws IllegalArgumentException if the command is too large, or the schema cannot decode it
      */
     public CompletableFuture<ProposalResult<R>> propose(Bytes command, int version, long term) {
         requireNonNull(command, "command");
         if (sessions != null) {
-            return proposeToSessions(SessionSetup.plain(command).encode(), version, term);
+            SessionCommand.Plain plain = SessionSetup.plain(command);
+            return proposeToSessions(plain.encode(), neededVersion(plain.body(), version), term);
         }
         SessionSetup.requireUnmarked(command);
         return proposeLogged(command, version, term);
+    }
+
+    /**
+     * The version that an application's {@code command} needs, by its caller and by the schema. A command for a later program than this one is
+     * not decoded, because the group refuses it anyway.
+     *
+     * @throws IllegalArgumentException if the schema cannot decode the command
+     */
+    public int neededVersion(Bytes command, int version) {
+        return sessions == null || version > versions.own()
+                ? version
+                : Math.max(version, sessions.versionOf(command));
     }
 
     /** Like {@link #propose(Bytes, int, long)}, for an encoded {@link SessionCommand}. */
@@ -148,6 +161,20 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
             result.complete(refused(DropReason.OVERLOADED));
         }
         return result;
+    }
+
+    /** Whether a member is known to run a release without timers, or may lack the sessions that keep them. */
+    public boolean isAnyTooOldForClock() {
+        int needed = requireNonNull(sessions).addedVersion();
+        return versions.hasOlderRelease(group.members()) || needed > lowestVersion();
+    }
+
+    /** The data of an entry of the group's clock. The leader appends it itself, and nobody waits for its result. */
+    public Bytes sealForClock(SessionCommand command) {
+        Bytes logged = requireNonNull(sessions).toLog(command.encode());
+        return Envelope.sealForClock(
+                agreement.proposer(group.memberId(), sessions.addedVersion(), sessions.isAdded()),
+                maybeTag(commands.nextSequence()), logged);
     }
 
     /** Proposes {@code change}, and completes {@code result}. */
@@ -180,7 +207,7 @@ public final class Proposals<R> implements GroupPart, EntryApplier.Answers<R> {
 
     /* This proposal may become the first entry with data. Beside release 0.7.0, a new group gets no ID, which that member could lose. */
     private long maybeTag(long sequence) {
-        return group.history().id().isCommitted() || versions.lacksHistories(group.members())
+        return group.history().id().isCommitted() || versions.hasOlderRelease(group.members())
                 ? sequence
                 : HistoryId.tagged(sequence);
     }

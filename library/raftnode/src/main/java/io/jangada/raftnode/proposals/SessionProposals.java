@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
+import io.jangada.raftnode.Schema;
 import io.jangada.raftnode.loops.LogLevels;
 import io.jangada.raftnode.peers.PeerClocks;
 import io.jangada.raftnode.sessions.OpenCalls;
@@ -102,8 +103,19 @@ public final class SessionProposals<R> implements GroupPart {
                 - (sessions != null && sessions.isAdded() ? SessionSetup.MARK.size() : 0);
     }
 
-    /** Throws if no session could propose a call of {@code command}. */
-    void checkCall(Bytes command) {
+    /** Throws unless the group's state machine has {@code schema}. */
+    public void requireSchema(Schema<?, ?, ?, ?> schema) {
+        if (sessions == null) {
+            throw SessionSearch.hidden();
+        }
+        if (!sessions.hasSchema(schema)) {
+            throw new IllegalArgumentException("the state machine of group " + group.id()
+                    + " has another schema or none: pass this very Schema to the constructor of its SessionStateMachine");
+        }
+    }
+
+    /** Throws if no session could propose a call of {@code command}. Returns the {@linkplain Proposals#neededVersion version that it needs}. */
+    int checkCall(Bytes command, int version) {
         if (sessions == null) {
             throw SessionSearch.hidden();
         }
@@ -113,6 +125,7 @@ public final class SessionProposals<R> implements GroupPart {
                     "the command has " + command.size() + " bytes, more than the " + bytesMax
                             + " that GroupLimits.proposalBytesMax allows for a session call");
         }
+        return proposals.neededVersion(command, version);
     }
 
     /** This member's time of day. */

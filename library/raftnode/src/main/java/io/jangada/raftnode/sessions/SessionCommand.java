@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The entries that {@code Session} proposes to a {@code SessionStateMachine}: a byte for the kind,
- * fixed fields, and the body. Immutable.
+ * The entries that {@code Session} and the leader's clock propose to a {@code SessionStateMachine}: a byte
+ * for the kind, fixed fields, and the body. Immutable.
  */
 public sealed interface SessionCommand {
 
@@ -49,6 +49,15 @@ public sealed interface SessionCommand {
     /** Stands in for a {@link Call} that the operator skips. The table then skips its repetitions too. */
     record Skipped(long session, long number) implements SessionCommand {}
 
+    /** The leader has counted {@code millis} of group time since its last such entry. */
+    record Elapsed(long millis) implements SessionCommand {}
+
+    /** Fires the first timer, if it is due. So each timer has an entry of its own. */
+    record Fire() implements SessionCommand {}
+
+    /** Stands in for a {@link Fire} that the operator skips. It drops the timer, which the next one would fire otherwise. */
+    record SkippedFire() implements SessionCommand {}
+
     /** Encodes this entry. */
     default Bytes encode() {
         return switch (this) {
@@ -63,6 +72,9 @@ public sealed interface SessionCommand {
                 bytes(6, Bytes.EMPTY, MAGIC, session, number);
             case Call(long session, long number, long firstOpen, long millis, Bytes body) ->
                 bytes(5, body, session, number, firstOpen, millis);
+            case Elapsed(long millis) -> bytes(7, Bytes.EMPTY, MAGIC, millis);
+            case Fire() -> bytes(8, Bytes.EMPTY, MAGIC);
+            case SkippedFire() -> bytes(9, Bytes.EMPTY, MAGIC);
         };
     }
 
@@ -86,13 +98,13 @@ public sealed interface SessionCommand {
         int kind = source.get();
         int fields = switch (kind) {
             case 1 -> 0;
-            case 2, 4 -> 1;
-            case 3 -> 2;
+            case 2, 4, 8, 9 -> 1;
+            case 3, 7 -> 2;
             case 5 -> 4;
             case 6 -> 3;
             default -> Integer.MAX_VALUE;
         };
-        if (source.remaining() / Long.BYTES < fields || (kind == 6 && source.getLong() != MAGIC)) {
+        if (source.remaining() / Long.BYTES < fields || (kind >= 6 && source.getLong() != MAGIC)) {
             return Optional.empty();
         }
         return Optional.of(switch (kind) {
@@ -101,6 +113,9 @@ public sealed interface SessionCommand {
             case 3 -> maybeWithLimits(new Renew(source.getLong(), source.getLong()), source);
             case 4 -> new Close(source.getLong());
             case 6 -> new Skipped(source.getLong(), source.getLong());
+            case 7 -> new Elapsed(source.getLong());
+            case 8 -> new Fire();
+            case 9 -> new SkippedFire();
             default -> new Call(source.getLong(), source.getLong(), source.getLong(),
                     source.getLong(), encoded.slice(1 + 4 * Long.BYTES, encoded.size()));
         });

@@ -25,13 +25,12 @@ import java.util.TreeMap;
  */
 public final class SessionRows {
     static final Bytes HEAD_KEY = numbers(0);
-    private static final long VERSION = 1;
     private static final int VALUE_BYTES = 3 * Long.BYTES;
 
     private final Map<Bytes, Bytes> rows = new LinkedHashMap<>();
 
-    static Bytes head(long nowMillis, long useCount) {
-        return numbers(VERSION, nowMillis, useCount);
+    static Bytes head(int version, long nowMillis, long useCount) {
+        return numbers(version, nowMillis, useCount);
     }
 
     static Bytes key(SessionTable.Entry session) {
@@ -46,7 +45,7 @@ public final class SessionRows {
         return numbers(session.firstOpen, session.lastMillis, session.lastUse);
     }
 
-    private static Bytes numbers(long... numbers) {
+    static Bytes numbers(long... numbers) {
         byte[] encoded = new byte[numbers.length * Long.BYTES];
         ByteBuffer.wrap(encoded).asLongBuffer().put(numbers);
         return Bytes.wrap(encoded);
@@ -63,19 +62,13 @@ public final class SessionRows {
      * @throws IOException if the rows are not a table of this version
      */
     public void loadInto(SessionTable table) throws IOException {
-        Bytes head = rows.isEmpty() ? head(0, 0) : rows.remove(HEAD_KEY);
+        Bytes head = rows.isEmpty() ? head(SessionTable.VERSION, 0, 0) : rows.remove(HEAD_KEY);
         if (head == null || head.size() < Long.BYTES) {
             throw new IOException(
                     "the stored session table is missing its header record: readSessionRows must"
                             + " return every record that was passed to commit");
         }
-        long version = head.asByteBuffer().getLong();
-        if (version != VERSION) {
-            throw new IOException(
-                    "the stored session table has version " + version
-                            + ", but this release reads version " + VERSION
-                            + ": run the Jangada release that wrote the table");
-        }
+        table.versionIs(head.longAt(0));
         ByteBuffer fields = fields(HEAD_KEY, head);
         table.replace(fields.getLong(Long.BYTES), fields.getLong(2 * Long.BYTES), sessions());
     }

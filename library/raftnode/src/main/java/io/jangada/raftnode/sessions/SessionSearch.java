@@ -49,6 +49,22 @@ public final class SessionSearch {
         }
     }
 
+    /**
+     * Fails the search of this thread if it has reached {@code state} without sessions, and the state needs their {@code ApplyContext}. It does
+     * so if it inherits the method of {@code kind} that takes only a command. The group then refuses to start, and commits nothing.
+     */
+    public static void requireUnlessImplemented(Object state, Class<?> kind, String method,
+            Class<?> command) {
+        try {
+            if (CURRENT.isBound() && CURRENT.get().found == null
+                    && state.getClass().getMethod(method, command).getDeclaringClass() == kind) {
+                throw EntryContext.missing(state, method);
+            }
+        } catch (NoSuchMethodException _) {
+            // A native image may omit the method's metadata. The first command then fails with the same advice.
+        }
+    }
+
     /** The error for sessions that the host has not found. It could not log their limits. */
     public static IllegalStateException hidden() {
         return new IllegalStateException(

@@ -4,6 +4,7 @@ package io.jangada.raftnode.sessions;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.Entry;
 import io.jangada.raft.model.EntryType;
+import io.jangada.raftnode.Schema;
 import io.jangada.raftnode.SessionLimits;
 import io.jangada.raftnode.protocol.internal.Envelope;
 import io.jangada.raftnode.wire.internal.FieldWriter;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@code SessionStateMachine} shares with its host: its options, the form of its commands in the log, and facts about its table.
+ * What a {@code SessionStateMachine} shares with its host: its options, the form of its commands in the log, facts about its tables, and its signals.
  *
  * <p>A group that has added its sessions later keeps its other commands bare. The commands of sessions, and snapshots with a table, then
  * begin with {@link #MARK}. So each entry tells by itself how to apply it.
@@ -26,17 +27,55 @@ public final class SessionSetup {
 
     private final SessionLimits limits;
     private final int addedVersion;
+    private final @Nullable Schema<?, ?, ?, ?> schema;
+    private final KeySignals signals = new KeySignals();
     /** Set by the thread that starts the group, before it passes the state machine to another thread. */
     private boolean isHosted;
     private volatile Facts facts = new Facts(false, false, 0, false);
+    /** Null until the state has used the time or a timer. */
+    private volatile TimerTable.@Nullable Outlook outlook;
 
     private record Facts(boolean isUsed, boolean hasLoggedLimits, long configuredToIndex,
             boolean hasExpiredByConfiguration) {}
 
     /** @param addedVersion the version of the program that has added the sessions; 0 if the group has begun with them */
-    public SessionSetup(SessionLimits limits, int addedVersion) {
+    public SessionSetup(SessionLimits limits, int addedVersion,
+            @Nullable Schema<?, ?, ?, ?> schema) {
         this.limits = limits;
         this.addedVersion = addedVersion;
+        this.schema = schema;
+    }
+
+    /** A new setup with these options, for sessions that {@code version} has added. */
+    public SessionSetup addedIn(int version) {
+        return new SessionSetup(limits, version, schema);
+    }
+
+    public boolean hasSchema(Schema<?, ?, ?, ?> other) {
+        return other.equals(schema);
+    }
+
+    /** The version that {@code command} needs by the schema; 1 without one. Throws if the schema cannot decode the command. */
+    public int versionOf(Bytes command) {
+        return schema == null ? 1 : versionOf(schema, command);
+    }
+
+    private static <C> int versionOf(Schema<C, ?, ?, ?> schema, Bytes command) {
+        try {
+            return schema.versionOf(schema.commands().decode(command));
+        } catch (RuntimeException invalid) {
+            throw new IllegalArgumentException(
+                    "the group's schema cannot decode the command: " + invalid, invalid);
+        }
+    }
+
+    public KeySignals signals() {
+        return signals;
+    }
+
+    /** The timers after the last applied batch; null if the state has used neither them nor the time. */
+    public TimerTable.@Nullable Outlook outlook() {
+        return outlook;
     }
 
     public SessionLimits limits() {
@@ -61,8 +100,11 @@ public final class SessionSetup {
         return isHosted;
     }
 
-    /** Publishes the facts about {@code table}. */
-    public void publish(SessionTable table) {
+    /** Publishes the facts about both tables. */
+    public void publish(SessionTable table, TimerTable timers) {
+        if (timers.isStarted() || outlook != null) {
+            outlook = timers.isStarted() ? timers.outlook() : null;
+        }
         if (table.isUsed() != isUsed() || table.hasLoggedLimits() != hasLoggedLimits()) {
             facts = new Facts(table.isUsed(), table.hasLoggedLimits(), configuredToIndex(),
                     hasExpiredByConfiguration());
@@ -157,15 +199,23 @@ public final class SessionSetup {
                 : SessionCommand.decode(logged);
     }
 
-    /** The entry that takes the place of one that the operator skips. It is empty, unless that one is the call of a session. */
+    /** The entry that takes the place of one that the operator skips. It is empty, unless that one is the call of a session, or a timer. */
     public static Entry standIn(@Nullable SessionSetup sessions, Entry skipped) {
-        Bytes data = Bytes.EMPTY;
-        if (sessions != null
-                && Envelope.open(skipped.data()).flatMap(sealed -> sessions.fromLog(sealed.body()))
-                        .orElse(null) instanceof SessionCommand.Call call) {
-            data = Envelope.seal(0, 0, sessions
-                    .toLog(new SessionCommand.Skipped(call.session(), call.number()).encode()));
-        }
+        Bytes data = sessions == null
+                ? Bytes.EMPTY
+                : Envelope.open(skipped.data()).flatMap(sealed -> sessions.fromLog(sealed.body()))
+                        .flatMap(SessionSetup::standIn)
+                        .map(command -> Envelope.seal(0, 0, sessions.toLog(command.encode())))
+                        .orElse(Bytes.EMPTY);
         return new Entry(skipped.term(), skipped.index(), EntryType.NORMAL, data);
+    }
+
+    private static Optional<SessionCommand> standIn(SessionCommand skipped) {
+        if (skipped instanceof SessionCommand.Call call) {
+            return Optional.of(new SessionCommand.Skipped(call.session(), call.number()));
+        }
+        return skipped instanceof SessionCommand.Fire
+                ? Optional.of(new SessionCommand.SkippedFire())
+                : Optional.empty();
     }
 }

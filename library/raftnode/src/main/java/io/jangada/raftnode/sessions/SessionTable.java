@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * entry, so the batches in which entries are applied make no difference.
  */
 public final class SessionTable {
-    private static final int VERSION = 1;
+    static final int VERSION = 1;
+    /** The version of a table that a {@link TimerTable} accompanies. Release 0.7.0 refuses it, and so never drops the timers. */
+    private static final int VERSION_WITH_TIMERS = 2;
     private static final long OVERHEAD_BYTES = 64;
     /** The ID under which the table stores its rules: see {@link #asSession}. */
     private static final long RULES_ID = -1;
@@ -70,6 +72,7 @@ public final class SessionTable {
     private @Nullable SessionRules rules;
     /** In the order of their last use; the session that was idle longest comes first. */
     private final LinkedHashMap<Long, Entry> sessions = new LinkedHashMap<>();
+    private int version = VERSION;
     private long nowMillis;
     private long useCount;
     private long bytes;
@@ -141,6 +144,25 @@ public final class SessionTable {
     /** Records the changes of the {@linkplain SessionRows rows} in {@code target} from now on; null ends the recording. */
     public void recordIn(@Nullable ChangedRows target) {
         changes = target;
+    }
+
+    /** Records that timers are stored with this table from now on. */
+    public void addTimers() {
+        version = VERSION_WITH_TIMERS;
+        recordHead();
+    }
+
+    public boolean hasTimers() {
+        return version == VERSION_WITH_TIMERS;
+    }
+
+    void versionIs(long stored) throws IOException {
+        if (stored != VERSION && stored != VERSION_WITH_TIMERS) {
+            throw new IOException("the stored session table has version " + stored
+                    + ", but this release reads versions up to " + VERSION_WITH_TIMERS
+                    + ": run the Jangada release that wrote the table");
+        }
+        version = (int) stored;
     }
 
     /** Opens {@code session}. */
@@ -215,9 +237,7 @@ public final class SessionTable {
     private void timeIs(long millis) {
         nowMillis = Math.max(nowMillis, millis);
         useCount++;
-        if (changes != null) {
-            changes.put(SessionRows.HEAD_KEY, SessionRows.head(nowMillis, useCount));
-        }
+        recordHead();
         Iterator<Entry> oldest = sessions.values().iterator();
         while (oldest.hasNext()) {
             Entry next = oldest.next();
@@ -243,6 +263,12 @@ public final class SessionTable {
         recordDropped(session, session.answers.keySet());
         if (changes != null) {
             changes.delete(SessionRows.key(session));
+        }
+    }
+
+    private void recordHead() {
+        if (changes != null) {
+            changes.put(SessionRows.HEAD_KEY, SessionRows.head(version, nowMillis, useCount));
         }
     }
 
@@ -281,7 +307,7 @@ public final class SessionTable {
 
     /** Writes the table into a snapshot. */
     public void writeTo(DataOutputStream out) throws IOException {
-        out.writeInt(VERSION);
+        out.writeInt(version);
         out.writeLong(nowMillis);
         List<Entry> stored = new ArrayList<>(sessions.values());
         if (rules != null) {
@@ -303,12 +329,7 @@ public final class SessionTable {
 
     /** Replaces the table with one from {@link #writeTo}. */
     public void readFrom(DataInputStream in) throws IOException {
-        int version = in.readInt();
-        if (version != VERSION) {
-            throw new IOException("the session table has version " + version
-                    + ", but this release reads version " + VERSION
-                    + ": run the Jangada release that wrote the table");
-        }
+        versionIs(in.readInt());
         long storedMillis = in.readLong();
         List<Entry> stored = new ArrayList<>();
         int count = in.readInt();

@@ -1,9 +1,9 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.loops.OwnCode;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.RecordedEntry;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
@@ -88,8 +88,12 @@ record SampledState(WorkingState<?> working, Listener listener) implements Direc
     }
 
     @Override
-    public @Nullable Object apply(Command command) throws IOException {
-        return working.apply(command);
+    public @Nullable Object apply(RecordedEntry entry) throws IOException {
+        if (entry.timer() != null) {
+            working.onTimer(entry.timer(), entry);
+            return null;
+        }
+        return working.apply(entry.command(), entry.time() == null ? null : entry);
     }
 
     /** See {@link Sample#contents}. It verifies the checksums too. */

@@ -1,13 +1,17 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.snapshots;
 
+import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.ApplyContext;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.DirectoryState;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.StateSnapshot;
 import io.jangada.raftnode.loops.Interrupts;
+import io.jangada.raftnode.sessions.EntryContext;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.RecordedEntry;
 import io.jangada.wal.disk.DiskFullException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -216,13 +221,33 @@ public final class WorkingState<R> {
                 : own.stream().map(Manifest.Item::name).collect(Collectors.toSet());
     }
 
-    public R apply(Command command) throws IOException {
+    /** Applies {@code command}. The context is null if the group has no sessions. */
+    public R apply(Command command, @Nullable ApplyContext context) throws IOException {
+        return change(() -> {
+            state.beforeApply(command.id());
+            R result = context == null
+                    ? state.apply(command.data())
+                    : state.apply(command.data(), context);
+            listener.applied(new RecordedEntry(command, null,
+                    context == null ? null : EntryContext.peekTime(context)), result);
+            return result;
+        });
+    }
+
+    public void onTimer(String key, ApplyContext context) throws IOException {
+        var entry = new RecordedEntry(new Command(context.term(), context.index(), Bytes.EMPTY),
+                key, context.groupTime());
+        var _ = change(() -> {
+            state.onTimer(key, context);
+            listener.applied(entry, null);
+            return entry;
+        });
+    }
+
+    private <T> T change(Callable<T> call) throws IOException {
         blankNames = Set.of();
         try {
-            state.beforeApply(command.id());
-            R result = state.apply(command.data());
-            listener.applied(command, result);
-            return result;
+            return call.call();
         } catch (IOException | RuntimeException own) {
             throw own;
         } catch (Exception own) {

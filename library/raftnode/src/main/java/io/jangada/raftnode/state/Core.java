@@ -3,14 +3,18 @@ package io.jangada.raftnode.state;
 
 import io.jangada.raft.BasicStatus;
 import io.jangada.raft.LocalEvent;
+import io.jangada.raft.ProposeOutcome;
 import io.jangada.raft.RawNode;
 import io.jangada.raft.Status;
+import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.EntryId;
 import io.jangada.raft.node.Node;
 import io.jangada.raft.node.NodeLimits;
 import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.node.SuspendableClock;
 import io.jangada.raftnode.trace.Inspection;
 import io.jangada.raftnode.trace.Timeline;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -59,9 +63,25 @@ public final class Core {
         raw.tick();
     }
 
+    /**
+     * Appends {@code entries} ahead of the proposals that wait in the node's queue. Returns the index of the last one, or 0 if this member does
+     * not lead or takes no proposals. It never forwards them. Outside the node's run, call {@link #runSoon} next.
+     */
+    public long appendAsLeader(long member, List<Bytes> entries) {
+        return raw.leader() == member
+                && raw.propose(entries) instanceof ProposeOutcome.Appended(EntryId last)
+                        ? last.index()
+                        : 0;
+    }
+
     /** Lets the core go on with an empty log: see {@link RawNode#logCleared}. */
     public void logCleared() {
         raw.logCleared();
-        var _ = node.fullStatus(); // The node publishes its status after a run.
+        runSoon();
+    }
+
+    /** Lets the node hand out a Ready and publish its status, after a call that has changed the core directly. */
+    public void runSoon() {
+        node.start();
     }
 }

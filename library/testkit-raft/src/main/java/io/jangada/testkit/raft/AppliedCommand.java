@@ -1,20 +1,20 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit.raft;
 
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.RecordedEntry;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with the result that a member's state has returned.
+ * A command or a timer, with the result that a member's state has returned.
  *
  * @param text the result when it was returned; the object may change later
  */
-record AppliedCommand(Command command, @Nullable Object result, String text) {
-    AppliedCommand(Command command, @Nullable Object result) {
+record AppliedCommand(RecordedEntry command, @Nullable Object result, String text) {
+    AppliedCommand(RecordedEntry command, @Nullable Object result) {
         this(command, result, ResultText.of(result));
     }
 

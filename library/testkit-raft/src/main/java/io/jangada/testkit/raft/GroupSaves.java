@@ -1,8 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.testkit.raft;
 
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.RecordedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class GroupSaves {
     /** A difference counts only if so many reference instances agree: the factory may choose a version by the member ID. */
     private static final int REFERENCES = 3;
 
-    private final List<Command> commands = new ArrayList<>();
+    private final List<RecordedEntry> commands = new ArrayList<>();
     /** The state before the first command; null stands for the empty one. */
     private DirectoryProbe.@Nullable Sample start;
     private boolean hasTriedStart;
@@ -38,7 +38,7 @@ final class GroupSaves {
     private record Thrown(Throwable failure) {}
 
     /** Ignores an entry that another member has applied before. A wrapper may turn one entry into several commands. */
-    void applied(DirectoryProbe state, Command command) {
+    void applied(DirectoryProbe state, RecordedEntry command) {
         if (command.index() > lastIndex) {
             lastIndex = command.index();
             foremost = state;
@@ -146,7 +146,7 @@ final class GroupSaves {
         List<AppliedCommand> applied = new ArrayList<>();
         Optional<DirectoryProbe> state = instances.begin(start);
         while (applied.size() < commands.size() && state.isPresent()) {
-            Command next = commands.get(applied.size());
+            RecordedEntry next = commands.get(applied.size());
             try {
                 applied.add(new AppliedCommand(next, state.get().apply(next)));
             } catch (IOException | RuntimeException | AssertionError own) {

@@ -4,11 +4,11 @@ package io.jangada.testkit.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.raftnode.AppliedState;
-import io.jangada.raftnode.Command;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.RaftObserver;
 import io.jangada.raftnode.internal.TestHooks;
 import io.jangada.raftnode.status.internal.DirectoryProbe;
+import io.jangada.raftnode.status.internal.RecordedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ final class SaveChecks implements DirectoryProbe.Listener {
     }
 
     @Override
-    public void applied(Command command, @Nullable Object result) {
+    public void applied(RecordedEntry command, @Nullable Object result) {
         if (state != null) {
             group.applied(state, command);
         }

@@ -23,6 +23,8 @@ import java.util.Optional;
 public record Envelope(long proposer, long sequence, Bytes body) {
 
     private static final byte FORMAT = 1;
+    /** The same header, for the entries of the group's clock. Release 0.7.0 stops at this format; it would ignore their body. */
+    private static final byte CLOCK_FORMAT = 2;
     private static final int PROPOSER_AT = 1;
     private static final int SEQUENCE_AT = PROPOSER_AT + Long.BYTES;
     public static final int HEADER_BYTES = SEQUENCE_AT + Long.BYTES;
@@ -31,8 +33,17 @@ public record Envelope(long proposer, long sequence, Bytes body) {
 
     /** Encodes an envelope. It shares the bytes of {@code body} only if nobody can change them. */
     public static Bytes seal(long proposer, long sequence, Bytes body) {
+        return seal(FORMAT, proposer, sequence, body);
+    }
+
+    /** Like {@link #seal(long, long, Bytes)}, for an entry that advances the group's time or fires a timer. */
+    public static Bytes sealForClock(long proposer, long sequence, Bytes body) {
+        return seal(CLOCK_FORMAT, proposer, sequence, body);
+    }
+
+    private static Bytes seal(byte format, long proposer, long sequence, Bytes body) {
         byte[] header = new byte[HEADER_BYTES];
-        header[0] = FORMAT;
+        header[0] = format;
         LONGS.set(header, PROPOSER_AT, proposer);
         LONGS.set(header, SEQUENCE_AT, sequence);
         return Bytes.wrap(header).concat(body);
@@ -47,7 +58,8 @@ public record Envelope(long proposer, long sequence, Bytes body) {
 
     /** Whether {@code bytes} are an envelope of a known format. All members decide this alike. */
     public static boolean isSealed(Bytes bytes) {
-        return bytes.size() >= HEADER_BYTES && bytes.at(0) == FORMAT;
+        return bytes.size() >= HEADER_BYTES
+                && (bytes.at(0) == FORMAT || bytes.at(0) == CLOCK_FORMAT);
     }
 
     public static boolean isCommand(Entry entry) {
@@ -66,7 +78,7 @@ public record Envelope(long proposer, long sequence, Bytes body) {
      */
     public static void check(Bytes bytes, EntryId id) {
         if (!bytes.isEmpty() && !isSealed(bytes)) {
-            throw new NewerVersionException("entry " + id, bytes.at(0), FORMAT);
+            throw new NewerVersionException("entry " + id, bytes.at(0), CLOCK_FORMAT);
         }
     }
 

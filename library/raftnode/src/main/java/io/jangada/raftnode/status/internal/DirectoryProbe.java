@@ -1,7 +1,6 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.status.internal;
 
-import io.jangada.raftnode.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public interface DirectoryProbe {
     /** Follows the calls of the state. */
     interface Listener {
-        default void applied(Command command, @Nullable Object result) {}
+        default void applied(RecordedEntry entry, @Nullable Object result) {}
 
         default void loading() {}
 
@@ -52,7 +51,7 @@ public interface DirectoryProbe {
     /** Waits until the state no longer writes a save, but at most {@code within} real time. */
     void awaitSave(Duration within);
 
-    /** Applies {@code command} again, and returns its result. */
+    /** Applies {@code entry} again, and returns its result; null for a timer. */
     @Nullable
-    Object apply(Command command) throws IOException;
+    Object apply(RecordedEntry entry) throws IOException;
 }
