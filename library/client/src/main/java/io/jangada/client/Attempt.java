@@ -46,9 +46,13 @@ final class Attempt {
         return id != 0;
     }
 
-    /** Whether the host itself refuses this read if its query cannot begin in time. */
+    boolean isWait() {
+        return operation instanceof Operation.Wait;
+    }
+
+    /** Whether the host itself ends this attempt in time: it is a wait, or a read that the host refuses if its query cannot begin. */
     boolean isTimedByHost() {
-        return isSent() && operation instanceof Operation.Read;
+        return isSent() && (operation instanceof Operation.Read || isWait());
     }
 
     /** Returns the request. From now on, the host may have received it. */

@@ -1,6 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.client.internal.ClientMessage;
 import io.jangada.client.internal.Failure;
 import io.jangada.client.internal.Frames;
@@ -60,7 +62,9 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
 
     void withdraw(Attempt attempt) {
         unsent.remove(attempt);
-        sent.remove(attempt.id());
+        if (sent.remove(attempt.id()) != null && attempt.isWait()) {
+            Frames.send(requireNonNull(channel), new ClientMessage.Cancel(attempt.id()));
+        }
     }
 
     private void drain() {
@@ -71,6 +75,9 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
                 attempt.fail(Failure.INVALID, "the request has " + attempt.bodyBytes()
                         + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
                         + "; send a smaller request, or raise that limit");
+            } else if (attempt.isWait() && welcome.version() < ClientMessage.VERSION_WITH_WAITS) {
+                attempt.fail(Failure.REFUSED,
+                        "the host's release cannot wait for a key; upgrade the host");
             } else {
                 sent.put(++requestCount, attempt);
                 Frames.send(channel, attempt.sendAs(requestCount));
@@ -102,17 +109,17 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
             case ClientMessage.Reply reply -> handleReply(reply);
             case ClientMessage.Working _ -> {
             }
-            case ClientMessage.Hello _ -> end(Failure.REJECTED,
-                    "the other end is not a Jangada ClientService; check the address");
-            case ClientMessage.Request _ -> end(Failure.REJECTED,
-                    "the other end is not a Jangada ClientService; check the address");
+            case ClientMessage.Hello _,ClientMessage.Request _,ClientMessage.Cancel _ ->
+                end(Failure.REJECTED,
+                        "the other end is not a Jangada ClientService; check the address");
         }
     }
 
     private void handleWelcome(ClientMessage.Welcome accepted) {
-        if (accepted.version() != ClientMessage.VERSION) {
+        if (accepted.version() < ClientMessage.VERSION_MIN
+                || accepted.version() > ClientMessage.VERSION) {
             end(Failure.REJECTED, "the host uses protocol version " + accepted.version()
-                    + ", but this client needs version " + ClientMessage.VERSION
+                    + ", but this client needs version " + ClientMessage.VERSION_MIN
                     + "; upgrade the host");
             return;
         }

@@ -36,6 +36,7 @@ final class Exchange implements Pending {
     private final Listener listener;
     private final Search search;
     private final List<Attempt> unanswered = new ArrayList<>(1);
+    private final long beginNanos = System.nanoTime();
     private @Nullable Attempt latest;
     private @Nullable Future<?> timer;
     private long patienceNanos;
@@ -61,11 +62,7 @@ final class Exchange implements Pending {
         latest = null;
         Optional<Host> next = search.next(unanswered.stream().map(Attempt::host).toList());
         if (next.isPresent()) {
-            Attempt attempt = new Attempt(next.get(), route,
-                    operation instanceof Operation.Read read
-                            ? new Operation.Read(read.how(), read.body(), patienceNanos)
-                            : operation,
-                    this::answered);
+            Attempt attempt = new Attempt(next.get(), route, withTimes(), this::answered);
             latest = attempt;
             unanswered.add(attempt);
             after(patienceNanos, () -> passOver(attempt));
@@ -75,6 +72,15 @@ final class Exchange implements Pending {
         } else {
             after(search.endRound(), this::tryNext);
         }
+    }
+
+    private Operation withTimes() {
+        return switch (operation) {
+            case Operation.Read read -> new Operation.Read(read.how(), read.body(), patienceNanos);
+            case Operation.Wait wait -> new Operation.Wait(wait.body(), wait.afterIndex(),
+                    wait.withinNanos() - (System.nanoTime() - beginNanos));
+            case Operation.Open _,Operation.Call _,Operation.Admin _ -> operation;
+        };
     }
 
     private void passOver(Attempt slow) {
@@ -138,7 +144,9 @@ final class Exchange implements Pending {
 
     /** Ends without a result. The next request begins at another host, even if its timeout is too short for two attempts. */
     void abandon() {
-        unanswered.forEach(attempt -> route.avoid(attempt.host()));
+        if (!(operation instanceof Operation.Wait)) { // A host that holds a wait is not slow.
+            unanswered.forEach(attempt -> route.avoid(attempt.host()));
+        }
         stop();
     }
 

@@ -16,10 +16,13 @@ import io.jangada.network.tls.TlsClient;
 import io.jangada.network.tls.TlsManagers;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.Schema;
+import io.jangada.raftnode.TypedGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,7 @@ public final class RaftClient implements AutoCloseable {
     private final List<HostPort> seeds;
     private final Hosts hosts;
     private final Requests requests;
+    private final AtomicLong lastId = new AtomicLong();
 
     private RaftClient(Builder from) {
         openCallsMax = from.openCallsMax;
@@ -120,6 +124,28 @@ public final class RaftClient implements AutoCloseable {
                 RaftClient::answer);
     }
 
+    /**
+     * Calls and reads {@code group} with the types of {@code schema}, and waits for its keys. Each call and read has the client's
+     * {@linkplain Builder#timeout timeout}. The result is cheap, and needs no closing.
+     */
+    public <C, R, Q, A> TypedGroup<C, R, Q, A> group(long group, Schema<C, R, Q, A> schema) {
+        return new RemoteTypedGroup<>(this, group, requireNonNull(schema, "schema"));
+    }
+
+    /** Waits for a signal of {@code key}. Cancelling the future drops the wait, on the host too. */
+    CompletableFuture<ReadAnswer> await(long group, Bytes key, long afterIndex, Duration within) {
+        var wait = new Operation.Wait(key, afterIndex, checked(within).toNanos());
+        long id = lastId.incrementAndGet();
+        CompletableFuture<ReadAnswer> answer = submit(id, group, within.plus(timeout),
+                (remote, ended) -> new RemoteWait(remote, wait, ended), RaftClient::answer);
+        var _ = answer.whenComplete((_, cancelled) -> {
+            if (cancelled != null) {
+                threads.maybeExecute(() -> requests.cancel(id));
+            }
+        });
+        return answer;
+    }
+
     /** Administers the groups over this client's connections. Each of its calls has the client's {@linkplain Builder#timeout timeout}. */
     public AdminClient admin() {
         return new AdminClient(this, seeds, timeout);
@@ -155,7 +181,12 @@ public final class RaftClient implements AutoCloseable {
 
     private <T> CompletableFuture<T> submit(long group, Duration within, Requests.Factory factory,
             Function<CallResult, T> convert) {
-        long deadlineNanos = System.nanoTime() + checked(within).toNanos();
+        return submit(lastId.incrementAndGet(), group, checked(within), factory, convert);
+    }
+
+    private <T> CompletableFuture<T> submit(long id, long group, Duration within,
+            Requests.Factory factory, Function<CallResult, T> convert) {
+        long deadlineNanos = System.nanoTime() + within.toNanos();
         CompletableFuture<T> future = new CompletableFuture<>();
         Consumer<CallResult> ended = result -> {
             openCalls.release(group, 1);
@@ -166,7 +197,7 @@ public final class RaftClient implements AutoCloseable {
                     "the client has reached its limit of " + openCallsMax
                             + " open calls (openCallsMax); retry when some have completed")));
         } else if (!threads
-                .maybeExecute(() -> requests.begin(group, deadlineNanos, factory, ended))) {
+                .maybeExecute(() -> requests.begin(id, group, deadlineNanos, factory, ended))) {
             ended.accept(Requests.CLOSED);
         }
         return future;

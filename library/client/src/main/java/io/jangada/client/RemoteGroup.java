@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** The client's state for one group. Belongs to the client's loop. */
 record RemoteGroup(Dialer dialer, Route route, ClientSession session) {
 
-    /** Creates a read, which needs no session. */
+    /** Creates a read or a wait, which needs no session. */
     Pending read(Operation read, Consumer<CallResult> ended) {
         return new Exchange(dialer, route, read, ended::accept);
     }

@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 final class Requests {
     static final CallResult.Refused CLOSED = new CallResult.Refused(Refusal.CLOSED,
             "the client is closed");
+    private static final CallResult.Refused CANCELLED = new CallResult.Refused(Refusal.CLOSED,
+            "the caller has cancelled the request");
 
     /** Beyond this number, the client forgets the group that was unused longest. Open requests keep their group. */
     private static final int GROUPS_MAX = 131_072;
@@ -27,7 +29,6 @@ final class Requests {
     private final Hosts hosts;
     private final LinkedHashMap<Long, RemoteGroup> groups = new LinkedHashMap<>(16, 0.75f, true);
     private final LinkedHashMap<Long, Timed> open = new LinkedHashMap<>();
-    private long lastId;
     private boolean isClosed;
 
     Requests(Dialer dialer, Hosts hosts) {
@@ -35,12 +36,13 @@ final class Requests {
         this.hosts = hosts;
     }
 
-    void begin(long group, long deadlineNanos, Factory factory, Consumer<CallResult> ended) {
+    /** @param id unique in this client */
+    void begin(long id, long group, long deadlineNanos, Factory factory,
+            Consumer<CallResult> ended) {
         if (isClosed) {
             ended.accept(CLOSED);
             return;
         }
-        long id = ++lastId;
         Pending request = factory.create(group(group), result -> {
             requireNonNull(open.remove(id)).deadline().cancel(false);
             ended.accept(result);
@@ -48,6 +50,14 @@ final class Requests {
         open.put(id, new Timed(request,
                 dialer.schedule(() -> timeOut(request), deadlineNanos - System.nanoTime())));
         request.start();
+    }
+
+    /** Ends the request {@code id}, if it is still open. */
+    void cancel(long id) {
+        Timed timed = open.get(id);
+        if (timed != null) {
+            timed.request().giveUp(CANCELLED);
+        }
     }
 
     private RemoteGroup group(long id) {

@@ -12,8 +12,12 @@ import io.jangada.raftnode.wire.internal.FieldWriter;
  * <p>A later version may add fields at the end of each kind. Immutable.
  */
 public sealed interface ClientMessage {
-    /** The only version that clients and hosts speak. Release 0.3.0 speaks version 1. */
-    int VERSION = 2;
+    /** The oldest version that clients and hosts speak: that of releases 0.4.0 to 0.7.0. Release 0.3.0 speaks version 1. */
+    int VERSION_MIN = 2;
+    /** The first version with {@link Operation.Wait} and {@link Cancel}. */
+    int VERSION_WITH_WAITS = 3;
+    /** The newest version. */
+    int VERSION = 3;
 
     /** Writes the fields that follow the tag. */
     void write(FieldWriter out);
@@ -61,6 +65,14 @@ public sealed interface ClientMessage {
         @Override
         public void write(FieldWriter out) {
             operation.write(out.int64(id).int64(group).int64(stamp));
+        }
+    }
+
+    /** The client no longer needs the {@link Operation.Wait} of the request {@code id}. The host drops the wait, and still replies. */
+    record Cancel(long id) implements ClientMessage {
+        @Override
+        public void write(FieldWriter out) {
+            out.int64(id);
         }
     }
 

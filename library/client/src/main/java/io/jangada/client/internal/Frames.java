@@ -40,7 +40,8 @@ public final class Frames extends MessageToMessageCodec<ByteBuf, ClientMessage> 
                     in -> new ClientMessage.Request(in.int64(), in.int64(), in.int64(),
                             Operation.read(in))),
             new Kind<>(6, ClientMessage.Reply.class,
-                    ClientMessage.Reply::read)));
+                    ClientMessage.Reply::read),
+            new Kind<>(7, ClientMessage.Cancel.class, in -> new ClientMessage.Cancel(in.int64()))));
 
     private Frames() {
         super(ByteBuf.class, ClientMessage.class);

@@ -3,6 +3,7 @@ package io.jangada.client.internal;
 
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.WaitResult;
 import io.jangada.raftnode.wire.internal.FieldReader;
 import io.jangada.raftnode.wire.internal.FieldWriter;
 import io.jangada.raftnode.wire.internal.MalformedFieldException;
@@ -30,6 +31,7 @@ public sealed interface Operation {
                     new Consistency.Stale(in.int64(), Duration.ofSeconds(in.int64(), in.int32())),
                     in.sizedBytes(), in.hasMore() ? in.int64() : 0);
             case 5 -> new Admin(in.sizedBytes());
+            case 6 -> new Wait(in.sizedBytes(), in.int64(), in.int64());
             default -> throw new MalformedFieldException(
                     "malformed request, or one from a newer client: unknown operation type "
                             + kind);
@@ -85,6 +87,34 @@ public sealed interface Operation {
             if (patienceNanos > 0) {
                 out.int64(patienceNanos);
             }
+        }
+    }
+
+    /**
+     * Waits up to {@code withinNanos} for a signal of the key in {@code body}. It needs {@link ClientMessage#VERSION_WITH_WAITS}. Its
+     * {@link Outcome.Done} has one byte if the key may have changed, and none otherwise.
+     */
+    record Wait(Bytes body, long afterIndex, long withinNanos) implements Operation {
+        /** No attempt waits longer. So the client finds out if a member gets no entries, and yet believes that it has a leader. */
+        public static final long NANOS_MAX = Duration.ofMinutes(1).toNanos();
+
+        private static final Bytes CHANGED = Bytes.wrap(new byte[]{1});
+
+        public static Outcome outcome(WaitResult result) {
+            return new Outcome.Done(result.index(),
+                    result instanceof WaitResult.MaybeChanged ? CHANGED : Bytes.EMPTY);
+        }
+
+        /** The inverse of {@link #outcome}. */
+        public static WaitResult result(long index, Bytes value) {
+            return value.isEmpty()
+                    ? new WaitResult.Unchanged(index)
+                    : new WaitResult.MaybeChanged(index);
+        }
+
+        @Override
+        public void write(FieldWriter out) {
+            out.int8(6).sizedBytes(body).int64(afterIndex).int64(withinNanos);
         }
     }
 

@@ -20,4 +20,12 @@ public interface ClientHook {
     default Optional<String> refuseQuery(ClientRequest query) {
         return Optional.empty();
     }
+
+    /**
+     * Why to refuse a wait for the key whose UTF-8 bytes are the body of {@code key}. A wait tells its caller when that key changes. So by
+     * default, {@link #refuseQuery} decides.
+     */
+    default Optional<String> refuseWait(ClientRequest key) {
+        return refuseQuery(key);
+    }
 }

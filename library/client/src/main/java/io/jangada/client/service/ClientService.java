@@ -11,11 +11,14 @@ import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TlsContexts;
 import io.jangada.network.tls.TlsManagers;
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Consistency;
 import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ResultCodec;
+import io.jangada.raftnode.Schema;
 import io.jangada.raftnode.SessionAnswer;
+import io.jangada.raftnode.internal.GroupInternals;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * group after its start. Without a {@link ClientHook}, a client that can connect may call and read all these groups. Thread-safe.
  */
 public final class ClientService implements AutoCloseable {
+    private static final ClientHook ADMIT_ALL = command -> Admission.propose(command.body(),
+            command.version());
+
     private final IoThreads threads;
     private final ServedGroups groups;
     private final HostPort address;
@@ -58,8 +64,7 @@ public final class ClientService implements AutoCloseable {
      */
     public <R> void serve(RaftNode<SessionAnswer<R>> node, ResultCodec<R> results,
             Function<Bytes, Bytes> queries) {
-        serve(node, results, queries,
-                command -> Admission.propose(command.body(), command.version()));
+        serve(node, results, queries, ADMIT_ALL);
     }
 
     /** Like {@link #serve(RaftNode, ResultCodec, Function)}, but {@code hook} sees each command and query first. */
@@ -68,6 +73,27 @@ public final class ClientService implements AutoCloseable {
         groups.add(new ServedGroup<>(requireNonNull(node, "node"),
                 requireNonNull(results, "results"), requireNonNull(queries, "queries"),
                 requireNonNull(hook, "hook"), threads.loop()));
+    }
+
+    /**
+     * Like {@link #serve(RaftNode, ResultCodec, Function)}, for the clients of {@code RaftClient.group}.
+     *
+     * @param schema the one that the node's {@code SessionStateMachine} has
+     * @throws IllegalArgumentException if the state machine has another schema or none, or {@code node} belongs to another host
+     */
+    public <R, Q, A> void serve(RaftNode<SessionAnswer<R>> node, Schema<?, R, Q, A> schema,
+            Function<Q, A> queries) {
+        serve(node, schema, queries, ADMIT_ALL);
+    }
+
+    /** Like {@link #serve(RaftNode, Schema, Function)}, but {@code hook} sees the bytes of each command and query first. */
+    public <R, Q, A> void serve(RaftNode<SessionAnswer<R>> node, Schema<?, R, Q, A> schema,
+            Function<Q, A> queries, ClientHook hook) {
+        requireNonNull(queries, "queries");
+        GroupInternals.sessions(node).requireSchema(schema);
+        serve(node, schema.results(),
+                query -> schema.answers().encode(queries.apply(schema.queries().decode(query))),
+                hook);
     }
 
     /** Stops serving {@code group}, if it is served. Open requests go on; clients send further ones to other hosts. */

@@ -20,6 +20,10 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private static final long HELLO_SECONDS_MAX = 10;
     private static final Outcome NO_MEMORY = new Outcome.Failed(Failure.REFUSED,
             "the host has reached its memory limit for pending requests; retry later");
+    private static final Outcome CANCELLED = new Outcome.Failed(Failure.REFUSED,
+            "the client has cancelled the wait");
 
     private enum State {
         NEW, ACCEPTED, CLOSING
@@ -41,6 +47,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     private final ByteBudget requests;
     private final ByteBudget answers;
     private final FairLimit calls;
+    /** The outcomes of the open waits, by the ID of their request. */
+    private final Map<Long, CompletableFuture<Outcome>> waits = new HashMap<>();
     private State state = State.NEW;
     private @Nullable Caller caller;
     private int openCount;
@@ -69,6 +77,8 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
     protected void channelRead0(ChannelHandlerContext context, ClientMessage message) {
         if (state == State.ACCEPTED && message instanceof ClientMessage.Request request) {
             handleRequest(request);
+        } else if (state == State.ACCEPTED && message instanceof ClientMessage.Cancel(long id)) {
+            Optional.ofNullable(waits.get(id)).ifPresent(wait -> wait.complete(CANCELLED));
         } else if (state == State.NEW && message instanceof ClientMessage.Hello hello) {
             handleHello(hello);
         } else {
@@ -82,11 +92,12 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         if (settings.requiresTls() && channel.pipeline().get(SslHandler.class) == null) {
             reject("the host requires TLS, but the client does not use it; configure TLS on the client");
         } else if (hello.versionMin() > ClientMessage.VERSION
-                || hello.versionMax() < ClientMessage.VERSION) {
-            reject("the host uses protocol version " + ClientMessage.VERSION
+                || hello.versionMax() < ClientMessage.VERSION_MIN) {
+            reject("the host uses protocol versions " + ClientMessage.VERSION_MIN + " to "
+                    + ClientMessage.VERSION
                     + ", but the client supports " + hello.versionMin() + " to "
                     + hello.versionMax() + "; upgrade the "
-                    + (hello.versionMax() < ClientMessage.VERSION ? "client" : "host"));
+                    + (hello.versionMax() < ClientMessage.VERSION_MIN ? "client" : "host"));
         } else if (hello.clusterId() != settings.clusterId()) {
             reject("the host belongs to cluster " + Long.toHexString(settings.clusterId())
                     + ", not " + Long.toHexString(hello.clusterId())
@@ -94,8 +105,9 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         } else {
             state = State.ACCEPTED;
             caller = Caller.of(channel);
-            Frames.send(channel, new ClientMessage.Welcome(ClientMessage.VERSION,
-                    settings.memberId(), settings.messageBytesMax()));
+            Frames.send(channel,
+                    new ClientMessage.Welcome(Math.min(hello.versionMax(), ClientMessage.VERSION),
+                            settings.memberId(), settings.messageBytesMax()));
         }
     }
 
@@ -111,10 +123,15 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
             reply(request, NO_MEMORY);
         } else {
             openCount++;
-            run(request, requireNonNull(caller)).thenAccept(outcome -> {
+            CompletableFuture<Outcome> running = run(request, requireNonNull(caller));
+            if (request.operation() instanceof Operation.Wait) {
+                waits.put(request.id(), running);
+            }
+            running.thenAccept(outcome -> {
                 Outcome admitted = admit(request, outcome);
                 parts.threads().maybeExecute(() -> {
                     openCount--;
+                    waits.remove(request.id(), running);
                     calls.release(request.group(), 1);
                     requests.release(request.group(), bytes);
                     reply(request, admitted);
@@ -191,6 +208,12 @@ final class ServedClient extends SimpleChannelInboundHandler<ClientMessage> {
         if (openCount > 0) {
             scheduleSignal();
         }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        List.copyOf(waits.values()).forEach(wait -> wait.complete(CANCELLED));
+        context.fireChannelInactive();
     }
 
     /** The host reads no requests while the client reads no replies. */

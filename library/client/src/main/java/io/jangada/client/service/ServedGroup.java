@@ -16,6 +16,7 @@ import io.jangada.raftnode.QueryResult;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionAnswer;
+import io.jangada.raftnode.WaitResult;
 import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.raftnode.internal.RemoteSessions;
 import java.time.Instant;
@@ -79,6 +80,7 @@ final class ServedGroup<R> {
                 clientStamp == stamp ? List.of() : located);
     }
 
+    /** To drop a wait, complete its future. */
     CompletableFuture<Outcome> run(Operation operation, Caller caller) {
         CompletableFuture<Outcome> outcome;
         try {
@@ -86,14 +88,17 @@ final class ServedGroup<R> {
                 case Operation.Open _ -> outcome(sessions.open());
                 case Operation.Call call -> call(call, caller);
                 case Operation.Read read -> read(read, caller);
+                case Operation.Wait wait -> await(wait, caller);
                 case Operation.Admin _ ->
                     invalid("an administration request must be sent to the host, not to a group");
             };
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
             return invalid("the application on the host threw " + thrown);
         }
-        return outcome.exceptionally(wrapped -> undeliverable(operation,
-                "the application on the host threw " + wrapped.getCause()));
+        return operation instanceof Operation.Wait
+                ? outcome
+                : outcome.exceptionally(wrapped -> undeliverable(operation,
+                        "the application on the host threw " + wrapped.getCause()));
     }
 
     /** The outcome of an operation that has run, but whose result the host cannot send. */
@@ -128,6 +133,23 @@ final class ServedGroup<R> {
         return outcome.whenComplete((_, _) -> timer.cancel(false));
     }
 
+    private CompletableFuture<Outcome> await(Operation.Wait wait, Caller caller) {
+        Optional<String> refusal = hook.refuseWait(request(caller, wait.body(), 1));
+        if (refusal.isPresent()) {
+            return invalid(refusal.get());
+        }
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        Runnable drop = sessions.await(wait.body(), wait.afterIndex(),
+                Math.clamp(wait.withinNanos(), 0, Operation.Wait.NANOS_MAX),
+                result -> outcome.complete(switch (result) {
+                    case QueryResult.Answered<WaitResult> ended ->
+                        Operation.Wait.outcome(ended.value());
+                    case QueryResult.Refused<WaitResult> refused -> refusal(refused.reason());
+                }));
+        var _ = outcome.thenRun(drop);
+        return outcome;
+    }
+
     private CompletableFuture<Outcome> call(Operation.Call call, Caller caller) {
         if (call.version() > sessions.version()) {
             return CompletableFuture.completedFuture(refusal(DropReason.OLDER_VERSION));
@@ -138,13 +160,19 @@ final class ServedGroup<R> {
         if (admission.refusal().isPresent()) {
             return invalid(admission.refusal().get());
         }
+        int version;
+        try {
+            version = sessions.neededVersion(admission.command(), admission.version());
+        } catch (IllegalArgumentException undecodable) {
+            return invalid(requireNonNull(undecodable.getMessage()));
+        }
         Bytes command = sessions.call(call.session(), call.number(), call.firstOpen(),
                 admission.command());
         return command.size() > sessions.callBytesMax()
                 ? invalid("the command has " + command.size()
                         + " bytes including its session header, but the group's limit is "
                         + sessions.callBytesMax())
-                : outcome(sessions.propose(command, admission.version()));
+                : outcome(sessions.propose(command, version));
     }
 
     private ClientRequest request(Caller caller, Bytes body, int version) {
