@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.benchmarks.large;
 
+import io.jangada.benchmarks.servers.Calls;
 import io.jangada.benchmarks.servers.Medians;
 import io.jangada.benchmarks.servers.ProcessorTime;
 import java.io.IOException;

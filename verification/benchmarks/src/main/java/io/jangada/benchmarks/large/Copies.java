@@ -11,6 +11,7 @@ import io.jangada.api.etcd.MemberListRequest;
 import io.jangada.api.etcd.MemberListResponse;
 import io.jangada.api.etcd.MemberPromoteRequest;
 import io.jangada.api.etcd.MemberRemoveRequest;
+import io.jangada.benchmarks.servers.Calls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -2,6 +2,7 @@
 package io.jangada.benchmarks.large;
 
 import io.jangada.benchmarks.load.Directories;
+import io.jangada.benchmarks.servers.Calls;
 import io.jangada.benchmarks.servers.Certificates;
 import io.jangada.benchmarks.servers.Cluster;
 import io.jangada.harness.LoggedProcess;
@@ -30,8 +31,6 @@ final class Members implements AutoCloseable {
     /** The only member of the cluster that is restored from a backup. */
     static final int RESTORED = COUNT_MAX;
     static final int PORT_COUNT = (RESTORED + 1) * Cluster.PORTS_PER_MEMBER;
-    /** Ends a step that hangs. */
-    static final Duration PATIENCE = Duration.ofHours(2);
     static final Duration PAUSE = Duration.ofMillis(100);
     private static final long QUOTA_FACTOR = 4;
     private static final long QUOTA_BYTES_MIN = 8L << 30;
@@ -76,7 +75,7 @@ final class Members implements AutoCloseable {
     /** Waits until {@code member} serves, and returns a connection to it. */
     Calls connect(int member) throws IOException, InterruptedException {
         long beginNanos = System.nanoTime();
-        while (isRunning(member) && System.nanoTime() - beginNanos < PATIENCE.toNanos()) {
+        while (isRunning(member) && System.nanoTime() - beginNanos < Calls.PATIENCE.toNanos()) {
             try {
                 return Calls.open(loops.next(), clientPort(member), tls);
             } catch (IOException _) {
@@ -90,10 +89,8 @@ final class Members implements AutoCloseable {
     /** Saves a backup of the first member. The tool is a client, and has no memory limit. */
     void save() throws IOException, InterruptedException {
         runTool("save",
-                List.of(server.save(backup()), List.of("--endpoints=" + urls(FIRST).clientUrl(),
-                        "--cacert=" + home.resolve("ca.crt"),
-                        "--cert=" + home.resolve("member.crt"),
-                        "--key=" + home.resolve("member.key"))));
+                List.of(server.save(backup()), List.of("--endpoints=" + urls(FIRST).clientUrl()),
+                        tls.clientFlags()));
     }
 
     /** Creates the directory of the restored member, within that member's memory limit. */
@@ -184,7 +181,7 @@ final class Members implements AutoCloseable {
     }
 
     private static int awaitExit(Process process) throws InterruptedException {
-        if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(Calls.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly();
         }
         return process.waitFor();

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /** A CA and one certificate for mutual TLS on loopback, which members and clients share. Immutable. */
 public final class Certificates {
@@ -66,6 +67,16 @@ public final class Certificates {
                         side + "key-file=" + key, side + "trusted-ca-file=" + ca,
                         side + "client-cert-auth"))
                 .toList();
+    }
+
+    /** The flags with which etcdctl connects to a member. */
+    public List<String> clientFlags() {
+        return List.of("--cacert=" + ca, "--cert=" + certificate, "--key=" + key);
+    }
+
+    /** The TLS context of a client. */
+    public SSLContext clientContext() {
+        return client.context();
     }
 
     Path ca() {

@@ -28,7 +28,7 @@ public final class Client {
 
     Client(String url, int valueBytes, @Nullable Certificates tls) {
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        http = (tls == null ? builder : builder.sslContext(tls.client().context())).build();
+        http = (tls == null ? builder : builder.sslContext(tls.clientContext())).build();
         timeout = tls == null ? TIMEOUT : TLS_TIMEOUT;
         this.url = url;
         put = "{\"key\":\"aw==\",\"value\":\""

@@ -115,7 +115,7 @@ public final class Cluster implements AutoCloseable {
         }
         for (int member = 0; member < members; member++) {
             if (!processes.containsKey(member)) {
-                processes.put(member, start(member));
+                processes.put(member, start(member, members));
             }
         }
         long end = System.nanoTime() + PATIENCE.toNanos();
@@ -126,9 +126,21 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private Process start(int member) throws IOException {
-        List<String> flags = urls(member).flags(home.resolve("m" + member + "-" + generation),
-                IntStream.range(0, members).mapToObj(this::urls).toList());
+    /** The URL with which to add one more member. That member has the number {@link #size}, and the ports after the others'. */
+    public String joinerPeerUrl() {
+        return urls(members).peerUrl();
+    }
+
+    /** Starts the member that was added with {@link #joinerPeerUrl}. The caller kills it. */
+    public Process startJoiner() throws IOException {
+        return start(members, members + 1);
+    }
+
+    private Process start(int member, int clusterSize) throws IOException {
+        List<String> flags = urls(member).flags(dataDir(member), initialCluster(clusterSize));
+        if (member >= members) {
+            flags.add("--initial-cluster-state=existing");
+        }
         if (tls != null) {
             flags.addAll(tls.serverFlags());
         }
@@ -137,6 +149,24 @@ public final class Cluster implements AutoCloseable {
         }
         return LoggedProcess.atFullSpeed(home.resolve("m" + member + ".log")).start(program, flags)
                 .process();
+    }
+
+    /** The flags with which {@code snapshot restore} creates the data directory of {@code member}. */
+    public List<String> restoreFlags(int member) {
+        return urls(member).restoreFlags(dataDir(member), initialCluster(members));
+    }
+
+    private List<MemberUrls> initialCluster(int clusterSize) {
+        return IntStream.range(0, clusterSize).mapToObj(this::urls).toList();
+    }
+
+    public Path dataDir(int member) {
+        return home.resolve("m" + member + "-" + generation);
+    }
+
+    /** The number of founding members. */
+    public int size() {
+        return members;
     }
 
     /** The processes of the members that were started and not killed. */
@@ -192,7 +222,7 @@ public final class Cluster implements AutoCloseable {
         return peerPort(member) + 1;
     }
 
-    List<String> clientUrls() {
+    public List<String> clientUrls() {
         return IntStream.range(0, members).mapToObj(member -> url(clientPort(member))).toList();
     }
 
@@ -202,7 +232,7 @@ public final class Cluster implements AutoCloseable {
                 url(peerPort(member)));
     }
 
-    String httpUrl(int member) {
+    public String httpUrl(int member) {
         return url(hasHttpPorts ? relayPort(member) + 1 : clientPort(member));
     }
 

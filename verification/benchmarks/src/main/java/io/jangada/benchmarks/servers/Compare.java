@@ -2,15 +2,12 @@
 package io.jangada.benchmarks.servers;
 
 import io.jangada.benchmarks.load.Directories;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -26,8 +23,6 @@ import picocli.CommandLine.Spec;
     "Starts a cluster of each server on loopback, gives them the same load in turn, and prints the medians.",
     ""})
 public final class Compare implements Callable<Integer> {
-    /** The name of etcd with a separate port for HTTP. */
-    static final String ETCD_TWO_PORTS = "etcd-two-ports";
     private static final String PLAIN_WORKLOADS = "first:1,put:256,put:1,put:500/s,range:256,serializable:256,txn:64,watch:16,kubernetes:64,new:256";
     private static final String DEPLOYED_WORKLOADS = "page:9,pagekeys:9,putpage:9,putpagekeys:9,put:256,put:500/s,list:9,keys:9,range:256,update:64,watch:16,put:20/s,idle";
 
@@ -59,7 +54,7 @@ public final class Compare implements Callable<Integer> {
     int settleSeconds = 90;
     @Option(names = "--members", split = ",", defaultValue = "3", description = "The sizes of the clusters.")
     List<Integer> sizes = List.of();
-    @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = "etcd, etcd-two-ports (with --listen-client-http-urls), jangada, or NAME=PROGRAM for another build of Jangada.")
+    @Option(names = "--servers", split = ",", defaultValue = "etcd,jangada", description = Program.HELP)
     List<String> servers = List.of();
     @Option(names = "--workloads", split = ",", description = "idle, OPERATION:CLIENTS or OPERATION:RATE/s; verification/benchmarks/README.md describes the operations. Default: "
             + PLAIN_WORKLOADS + "; with --deployed: " + DEPLOYED_WORKLOADS)
@@ -109,12 +104,11 @@ public final class Compare implements Callable<Integer> {
         roundTripsMillis.forEach(millis -> checkAtLeast("--round-trips", millis, 0));
         checkTable();
         sizes.forEach(size -> checkAtLeast("--members", size, 1));
-        Map<String, List<String>> programs = new LinkedHashMap<>();
-        servers.forEach(server -> programs.put(server.split("=", 2)[0], program(server)));
+        List<Program> programs = Program.parse(spec.commandLine(), servers, etcd, jangada);
         PrintWriter out = spec.commandLine().getOut();
         try {
-            for (var program : programs.entrySet()) {
-                out.println(program.getKey() + ": " + version(program.getValue().getFirst()));
+            for (Program program : programs) {
+                out.println(program.name() + ": " + program.version());
             }
             Path home = Files.createTempDirectory(parent.toAbsolutePath(), "jangada-compare");
             Results results = new Results(this, spec.commandLine().getErr());
@@ -179,28 +173,6 @@ public final class Compare implements Callable<Integer> {
         if (value < min) {
             throw new CommandLine.ParameterException(spec.commandLine(),
                     option + " " + value + " is below " + min);
-        }
-    }
-
-    private List<String> program(String server) {
-        if (server.contains("=")) {
-            return List.of(server.split("=", 2)[1], "server");
-        }
-        return switch (server) {
-            case "etcd", ETCD_TWO_PORTS -> List.of(etcd);
-            case "jangada" -> List.of(jangada, "server");
-            default -> throw new CommandLine.ParameterException(spec.commandLine(),
-                    "--servers " + server
-                            + " is not etcd, etcd-two-ports, jangada or NAME=PROGRAM");
-        };
-    }
-
-    /* The program of a checkout also builds itself in this call, and not while a cluster waits for it. */
-    private static String version(String program) throws IOException {
-        try (BufferedReader output = new ProcessBuilder(program, "--version")
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start().inputReader()) {
-            return output.lines().toList().stream().findFirst()
-                    .orElseThrow(() -> new IOException(program + " prints no version"));
         }
     }
 }

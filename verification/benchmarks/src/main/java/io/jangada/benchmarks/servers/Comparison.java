@@ -5,14 +5,12 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Runs the workloads on one cluster of each server. The clusters take turns, so a change in the machine's speed meets them all. Main
@@ -20,11 +18,9 @@ import java.util.stream.Stream;
  */
 final class Comparison {
     private static final int WARM_UP_STEP_SECONDS = 3;
-    private static final List<String> FLAGS = List.of("--quota-backend-bytes=8589934592",
-            "--logger=zap", "--log-level=warn");
 
     private final Compare options;
-    private final Map<String, List<String>> programs;
+    private final List<Program> programs;
     private final Path home;
     private final Results results;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1,
@@ -33,7 +29,7 @@ final class Comparison {
     /** A cluster with its part of a workload. */
     private record Side(Results.Row row, Cluster cluster, Traffic traffic) {}
 
-    Comparison(Compare options, Map<String, List<String>> programs, Path home,
+    Comparison(Compare options, List<Program> programs, Path home,
             Results results) {
         this.options = options;
         this.programs = programs;
@@ -61,12 +57,12 @@ final class Comparison {
 
     private void compareFirstSeconds(int members) throws IOException, InterruptedException {
         for (int run = 1; run <= options.runs; run++) {
-            for (var program : programs.entrySet()) {
+            for (Program program : programs) {
                 try (Cluster cluster = cluster(program, members, 0)) {
                     cluster.startAll();
-                    results.addRun(new Results.Row(members, "first-5-s:1", program.getKey()), run,
+                    results.addRun(new Results.Row(members, "first-5-s:1", program.name()), run,
                             jsonPuts(cluster, 5));
-                    results.addRun(new Results.Row(members, "next-10-s:1", program.getKey()), run,
+                    results.addRun(new Results.Row(members, "next-10-s:1", program.name()), run,
                             jsonPuts(cluster, 10));
                 }
             }
@@ -83,9 +79,9 @@ final class Comparison {
         Map<String, Cluster> clusters = new LinkedHashMap<>();
         try (Distance distance = new Distance()) {
             Certificates tls = options.isDeployed ? new Certificates(home) : null;
-            for (var program : programs.entrySet()) {
+            for (Program program : programs) {
                 Cluster cluster = cluster(program, members, clusters.size());
-                clusters.put(program.getKey(), cluster);
+                clusters.put(program.name(), cluster);
                 if (tls != null) {
                     cluster.useTls(tls);
                 }
@@ -120,14 +116,11 @@ final class Comparison {
         }
     }
 
-    private Cluster cluster(Map.Entry<String, List<String>> program, int members, int number)
-            throws IOException {
-        Path directory = Files.createTempDirectory(home, "cluster");
-        Cluster cluster = new Cluster(
-                Stream.of(program.getValue(), FLAGS, options.flags).flatMap(List::stream).toList(),
-                directory, options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members,
-                1);
-        if (options.isHttpSeparate || program.getKey().equals(Compare.ETCD_TWO_PORTS)) {
+    private Cluster cluster(Program program, int members, int number) throws IOException {
+        Cluster cluster = program.cluster(home,
+                options.basePort + number * members * Cluster.PORTS_PER_MEMBER, members,
+                options.flags);
+        if (options.isHttpSeparate) {
             cluster.separateHttp();
         }
         return cluster;

@@ -50,6 +50,9 @@ public final class Connection extends Http2FrameAdapter {
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+    private static final AsciiString TOKEN = AsciiString.cached("token");
+    /** The JDK resumes no session of a peer without a port. So each connection has a full handshake, as with etcd's client. */
+    private static final int NO_PORT = -1;
     /** gRPC allows eight digits in a timeout. */
     private static final long TIMEOUT_MAX = 99_999_999;
     private static final int TIMEOUT_JITTER_MICROS = 1_000;
@@ -64,6 +67,7 @@ public final class Connection extends Http2FrameAdapter {
     private final HttpScheme scheme;
     private boolean isFlushDue;
     private long deadlineMicros;
+    private String token = "";
     private @Nullable String firstFailure;
 
     /** Receives the answers of one call, on the event loop. */
@@ -91,7 +95,8 @@ public final class Connection extends Http2FrameAdapter {
             protected void initChannel(Channel channel) {
                 if (tls != null) {
                     channel.pipeline()
-                            .addLast(tls.client().newHandler(channel.alloc(), "localhost", port));
+                            .addLast(
+                                    tls.client().newHandler(channel.alloc(), "localhost", NO_PORT));
                 }
                 channel.pipeline().addLast(codec);
             }
@@ -111,28 +116,47 @@ public final class Connection extends Http2FrameAdapter {
         deadlineMicros = TimeUnit.MICROSECONDS.convert(deadline);
     }
 
+    /** Sends an auth token with each later call, unless the token is empty. */
+    void useToken(String value) {
+        token = value;
+    }
+
     /** The first error status, or the first response that a listener rejected. */
     public Optional<String> firstFailure() {
         return Optional.ofNullable(firstFailure);
     }
 
-    /** Begins a call with one request. The call of a streaming method lasts until it is cancelled or the connection closes. */
-    public <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request,
+    /**
+     * Begins a call with one request, and returns the ID of its stream. The call of a streaming method lasts until it is cancelled or the
+     * connection closes.
+     */
+    public <Q extends MessageLite> int call(MethodDescriptor<Q, ?> method, Q request,
             Listener listener) {
         if (!context.channel().isActive()) {
             context.executor().execute(() -> listener.ended(false));
-            return;
+            return 0;
         }
         int stream = codec.connection().local().incrementAndGetNextStreamId();
         calls.put(stream, new Call(listener, context.alloc().heapBuffer(0)));
-        byte[] message = request.toByteArray();
-        ByteBuf data = context.alloc().buffer(PREFIX_BYTES + message.length).writeByte(0)
-                .writeInt(message.length).writeBytes(message);
         var _ = codec.encoder().writeHeaders(context, stream,
                 headers(method, stream), 0,
                 false, context.newPromise());
-        var _ = codec.encoder().writeData(context, stream, data, 0,
-                method.getType().clientSendsOneMessage(), context.newPromise());
+        write(stream, request, method.getType().clientSendsOneMessage());
+        return stream;
+    }
+
+    /** Sends another request of a streaming call, unless the call has ended. */
+    void send(int stream, MessageLite request) {
+        if (calls.containsKey(stream)) {
+            write(stream, request, false);
+        }
+    }
+
+    private void write(int stream, MessageLite request, boolean isLast) {
+        byte[] message = request.toByteArray();
+        ByteBuf data = context.alloc().buffer(PREFIX_BYTES + message.length).writeByte(0)
+                .writeInt(message.length).writeBytes(message);
+        var _ = codec.encoder().writeData(context, stream, data, 0, isLast, context.newPromise());
         if (!isFlushDue) {
             isFlushDue = true;
             context.executor().execute(() -> {
@@ -146,6 +170,9 @@ public final class Connection extends Http2FrameAdapter {
     private Http2Headers headers(MethodDescriptor<?, ?> method, int stream) {
         Http2Headers fixed = headersByMethod.computeIfAbsent(method.getFullMethodName(),
                 this::fixedHeaders);
+        if (!token.isEmpty()) {
+            fixed = new DefaultHttp2Headers(false).add(fixed).set(TOKEN, token);
+        }
         if (deadlineMicros == 0 || method.getType() != MethodDescriptor.MethodType.UNARY) {
             return fixed;
         }
@@ -210,11 +237,16 @@ public final class Connection extends Http2FrameAdapter {
 
     /** Cancels the open calls, and keeps the connection. */
     void cancelCalls() {
-        for (int stream : List.copyOf(calls.keySet())) {
+        List.copyOf(calls.keySet()).forEach(this::cancel);
+    }
+
+    /** Cancels a call, unless it has ended. */
+    void cancel(int stream) {
+        if (calls.containsKey(stream)) {
             var _ = codec.resetStream(context, stream, Http2Error.CANCEL.code(),
                     context.newPromise());
+            context.channel().flush();
         }
-        context.channel().flush();
     }
 
     /** Ends the open calls. Blocks, so do not call it on the loop. */

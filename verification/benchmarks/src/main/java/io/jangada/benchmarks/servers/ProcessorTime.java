@@ -78,9 +78,14 @@ public record ProcessorTime(long micros, Map<String, OfThread> threads) {
                 Map.copyOf(spent));
     }
 
+    /** The time of JIT compilation. */
+    public long compilerMicros() {
+        return micros(COMPILERS);
+    }
+
     /** The share of JIT compilation, from 0 to 1. */
     public double compilerShare() {
-        return (double) micros(COMPILERS) / Math.max(1, micros);
+        return (double) compilerMicros() / Math.max(1, micros);
     }
 
     /** Whether the compilers were nearly idle. */

@@ -89,9 +89,9 @@ final class Results {
         out.println("CPU time is for all members, per request; in idle rows, per second.");
         notes.forEach(out::println);
         printShares(out, servers);
-        if (servers.indexOf(Compare.ETCD_TWO_PORTS) > 0) {
+        if (servers.indexOf(Program.ETCD_TWO_PORTS) > 0) {
             printShares(out,
-                    servers.subList(servers.indexOf(Compare.ETCD_TWO_PORTS), servers.size()));
+                    servers.subList(servers.indexOf(Program.ETCD_TWO_PORTS), servers.size()));
         }
         printSideBySide(out, servers);
         if (!projected.isEmpty()) {
