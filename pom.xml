@@ -594,6 +594,51 @@
           </properties>
         </configuration>
       </plugin>
+      <!-- Installed libraries have their Javadoc. A build that ends with verify does not pay for it. -->
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <skip>${release.skip}</skip>
+          <!-- A comment need not repeat each parameter's name. -->
+          <doclint>all,-missing</doclint>
+          <!-- Not API: docs/reference/java-api.md. -->
+          <excludePackageNames>*.internal:*.internal.*:*.internal.*.*</excludePackageNames>
+          <quiet>true</quiet>
+          <notimestamp>true</notimestamp>
+          <detectOfflineLinks>false</detectOfflineLinks>
+          <bottom>Copyright The Jangada Authors. Apache License 2.0.</bottom>
+          <additionalJOptions>
+            <option>-J${jvm.shortLived}</option>
+          </additionalJOptions>
+        </configuration>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The default execution would come first in its phase, and miss the Javadoc. -->
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-after-javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -891,27 +936,14 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
             <configuration>
-              <skip>${release.skip}</skip>
-              <!-- A comment need not repeat each parameter's name. -->
-              <doclint>all,-missing</doclint>
-              <!-- Not API: docs/reference/java-api.md. -->
-              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*</excludePackageNames>
               <failOnWarnings>true</failOnWarnings>
-              <quiet>true</quiet>
-              <notimestamp>true</notimestamp>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <bottom>Copyright The Jangada Authors. Apache License 2.0.</bottom>
-              <additionalJOptions>
-                <option>-J${jvm.shortLived}</option>
-              </additionalJOptions>
             </configuration>
             <executions>
               <execution>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
+                <id>javadoc</id>
+                <!-- Before the profile sign reaches the jars. -->
+                <phase>package</phase>
               </execution>
             </executions>
           </plugin>
