@@ -40,6 +40,11 @@
       <version>3.54.1.0</version>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.3.1</version>
+    </dependency>
+    <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-testkit-raft</artifactId>
       <scope>test</scope>

@@ -6,9 +6,9 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.AppliedState;
+import io.jangada.raftnode.ApplyContext;
 import io.jangada.raftnode.Command;
 import io.jangada.raftnode.NewerVersionException;
-import io.jangada.raftnode.ResultCodec;
 import io.jangada.raftnode.SessionLimits;
 import io.jangada.raftnode.SessionStateMachine;
 import io.jangada.raftnode.StagedStateMachine;
@@ -22,11 +22,12 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Keeps the {@link Jobs}, the sessions and the position in one SQLite file. Each batch is one transaction. */
-final class QueueMachine implements StagedStateMachine<Bytes>, AutoCloseable {
+/** Keeps the {@link Jobs}, the rows of the sessions and timers, and the position in one SQLite file. Each batch is one transaction. */
+final class QueueMachine implements StagedStateMachine<Optional<Job>>, AutoCloseable {
     private static final List<String> TABLES = List.of("jobs", "sessions");
     private static final int SNAPSHOT_VERSION = 1;
     private static final HexFormat HEX = HexFormat.of();
@@ -42,7 +43,7 @@ final class QueueMachine implements StagedStateMachine<Bytes>, AutoCloseable {
         jobs = new Jobs(sql);
         sql.run("PRAGMA journal_mode = WAL"); // A snapshot reads while commands write.
         sql.run("PRAGMA synchronous = FULL"); // Each commit is durable.
-        Jobs.SCHEMA.forEach(sql::run);
+        Jobs.DEFINITIONS.forEach(sql::run);
         sql.run("CREATE TABLE IF NOT EXISTS sessions (id TEXT PRIMARY KEY, value TEXT NOT NULL)");
         sql.run("CREATE TABLE IF NOT EXISTS position (id INTEGER PRIMARY KEY, value TEXT NOT NULL)");
         sql.run("BEGIN");
@@ -52,8 +53,8 @@ final class QueueMachine implements StagedStateMachine<Bytes>, AutoCloseable {
         return jobs;
     }
 
-    SessionStateMachine<Bytes> withSessions() {
-        return new SessionStateMachine<>(this, ResultCodec.bytes(), SessionLimits.DEFAULT.withCountMax(1_000));
+    SessionStateMachine<Optional<Job>> withSessions() {
+        return new SessionStateMachine<>(this, Protocol.SCHEMA, SessionLimits.DEFAULT.withCountMax(1_000));
     }
 
     @Override
@@ -71,8 +72,13 @@ final class QueueMachine implements StagedStateMachine<Bytes>, AutoCloseable {
     }
 
     @Override
-    public Bytes stage(Command command) {
-        return Bytes.utf8(jobs.apply(command.data().toUtf8()));
+    public Optional<Job> stage(Command command, ApplyContext context) {
+        return jobs.apply(Protocol.SCHEMA.commands().decode(command.data()), context);
+    }
+
+    @Override
+    public void onTimer(String key, ApplyContext context) {
+        jobs.expire(key, context);
     }
 
     @Override

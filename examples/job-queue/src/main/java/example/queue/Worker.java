@@ -1,44 +1,41 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package example.queue;
 
-import io.jangada.client.CallResult;
-import io.jangada.client.RaftClient;
-import io.jangada.client.ReadAnswer;
-import io.jangada.client.Refusal;
-import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Consistency;
+import example.queue.JobCommand.Finish;
+import example.queue.JobCommand.Take;
+import io.jangada.raftnode.CallException;
+import io.jangada.raftnode.TypedGroup;
 import java.time.Duration;
+import java.util.Optional;
 
-/** Takes job after job, and prints each. If it dies, another worker gets its job when the lease has ended. */
-record Worker(RaftClient client, Duration lease) {
-    private static final Bytes READY = Bytes.utf8("ready");
+/** Takes job after job, and prints each. If it dies, another worker gets its job when the lease has expired. */
+record Worker(TypedGroup<JobCommand, Optional<Job>, Job.State, Long> queue, Duration lease) {
 
-    void run() {
+    void run() throws CallException, InterruptedException {
+        long seen = 0;
         while (true) {
-            switch (client.call(Main.GROUP, Bytes.utf8("take " + lease.toMillis())).join()) {
-                case CallResult.Applied none when none.result().isEmpty() -> awaitJob(none.index());
-                case CallResult.Applied taken -> work(taken.result().toUtf8().split(" ", 3));
-                case CallResult.Refused refused when refused.reason() != Refusal.UNAVAILABLE ->
-                    throw new IllegalStateException(refused.explanation());
-                case CallResult other -> System.err.println("no job taken: " + other);
+            try {
+                Optional<Job> taken = queue.call(new Take(lease));
+                if (taken.isPresent()) {
+                    work(taken.get());
+                } else {
+                    seen = queue.await(Protocol.JOB_READY, seen, Duration.ofHours(1)).index();
+                }
+            } catch (CallException failure) {
+                if (failure instanceof CallException.Refused refused && !refused.retry()) {
+                    throw refused;
+                }
+                // If this leaves a job leased, its timer makes it ready again.
+                System.err.println(failure.getMessage());
+                Thread.sleep(100);
             }
         }
     }
 
-    private void work(String[] job) {
-        System.out.println("working on " + job[0] + ": " + job[2]);
-        CallResult result = client.call(Main.GROUP, Bytes.utf8("finish " + job[0] + " " + job[1])).join();
-        if (result instanceof CallResult.Applied applied && !applied.result().isEmpty()) {
-            System.out.println("finished " + job[0]);
-        }
-    }
-
-    /** Waits for changes until a job is ready. After a quiet time it gives up, because the next take may find a lease that has ended. */
-    private void awaitJob(long index) {
-        long seen = index;
-        while (client.read(Main.GROUP, Consistency.atLeast(seen + 1), READY, lease).join()
-                instanceof ReadAnswer.Answered ready && ready.value().toUtf8().equals("0")) {
-            seen = ready.index();
+    private void work(Job job) throws CallException, InterruptedException {
+        System.out.println("working on " + job.id() + ": " + job.text());
+        if (queue.call(new Finish(job.id(), job.lease())).isPresent()) {
+            System.out.println("finished " + job.id());
         }
     }
 }

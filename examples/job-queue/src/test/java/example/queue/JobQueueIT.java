@@ -2,15 +2,15 @@
 package example.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.jangada.client.CallResult;
+import example.queue.JobCommand.Add;
+import example.queue.JobCommand.Cancel;
+import example.queue.JobCommand.Take;
 import io.jangada.client.RaftClient;
-import io.jangada.client.ReadAnswer;
-import io.jangada.raft.model.Bytes;
-import io.jangada.raftnode.Consistency;
+import io.jangada.raftnode.CallException;
+import io.jangada.raftnode.TypedGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ class JobQueueIT {
     private final String seeds = IntStream.rangeClosed(1, 3).mapToObj(id -> "127.0.0.1:" + (port(id) + 1))
             .collect(Collectors.joining(","));
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
-    private final List<CompletableFuture<CallResult>> added = new ArrayList<>();
+    private final List<CompletableFuture<Optional<Job>>> added = new ArrayList<>();
 
     @AfterEach
     void killAll() throws InterruptedException {
@@ -60,22 +61,22 @@ class JobQueueIT {
         for (int id = 1; id <= 3; id++) {
             host("host", id, 1);
         }
-        try (RaftClient client = Main.client(seeds)) {
-            assertEquals("1", result(client.call(1, Bytes.utf8("add unwanted"), LONG)));
-            assertEquals("1 1 unwanted", result(client.call(1, Bytes.utf8("take 999999999"), LONG)));
+        try (RaftClient client = Main.client(seeds).timeout(LONG).open()) {
+            assertEquals(new Job(1, 0, "unwanted"), queue(client).call(new Add("unwanted")).orElseThrow());
+            assertEquals(new Job(1, 1, "unwanted"), queue(client).call(new Take(Duration.ofDays(1))).orElseThrow());
             addJobs(client);
             added.forEach(JobQueueIT::result);
-            result(client.call(1, Bytes.utf8("take 1000"), LONG)); // This worker never returns.
+            assertTrue(queue(client).call(new Take(Duration.ofSeconds(1))).isPresent()); // This worker never returns.
 
             upgrade(client);
-            assertEquals("cancelled", result(client.call(1, Bytes.utf8("cancel 1"), 2, LONG)));
+            assertEquals(1, queue(client).call(new Cancel(1)).orElseThrow().id());
             changeMembers(client);
 
-            assertEquals(added.size(), added.stream().map(JobQueueIT::result).distinct().count());
-            while (count(client, "ready") + count(client, "leased") > 0 || count(client, "done") < added.size()) {
+            assertEquals(added.size(), added.stream().map(job -> result(job).id()).distinct().count());
+            while (count(client, Job.State.READY) + count(client, Job.State.LEASED) > 0 || count(client, Job.State.DONE) < added.size()) {
                 Thread.sleep(200);
             }
-            assertEquals(added.size(), count(client, "done"));
+            assertEquals(added.size(), count(client, Job.State.DONE));
         }
         List<String> finished = Files.readAllLines(directory.resolve("worker.log")).stream()
                 .filter(line -> line.startsWith("finished ")).toList();
@@ -89,8 +90,9 @@ class JobQueueIT {
     private void upgrade(RaftClient client) throws Exception {
         start("worker", 1, "work", seeds, "2");
         for (int id = 1; id <= 3; id++) {
-            CallResult early = client.call(1, Bytes.utf8("cancel 1"), 2, Duration.ofSeconds(2)).join();
-            assertFalse(early instanceof CallResult.Applied, "a new command before the end of the upgrade");
+            try (RaftClient impatient = Main.client(seeds).timeout(Duration.ofSeconds(2)).open()) {
+                assertThrows(CallException.class, () -> queue(impatient).call(new Cancel(1)), "a new command before the end of the upgrade");
+            }
             awaitOutput("\"leader\":\"" + id + "\"", "transfer", "1", Integer.toString(id));
             addJobs(client);
             result(added.get(added.size() - 40));
@@ -120,17 +122,20 @@ class JobQueueIT {
 
     private void addJobs(RaftClient client) {
         for (int i = 0; i < 50; i++) {
-            added.add(client.call(1, Bytes.utf8("add job " + added.size()), LONG));
+            added.add(queue(client).callAsync(new Add("job " + added.size())));
         }
     }
 
-    private static String result(CompletableFuture<CallResult> call) {
-        return assertInstanceOf(CallResult.Applied.class, call.join(), call.join()::toString).result().toUtf8();
+    private static TypedGroup<JobCommand, Optional<Job>, Job.State, Long> queue(RaftClient client) {
+        return client.group(Protocol.GROUP, Protocol.SCHEMA);
     }
 
-    private static int count(RaftClient client, String state) {
-        ReadAnswer answer = client.read(1, Consistency.LINEARIZABLE, Bytes.utf8(state), LONG).join();
-        return Integer.parseInt(assertInstanceOf(ReadAnswer.Answered.class, answer).value().toUtf8());
+    private static Job result(CompletableFuture<Optional<Job>> call) {
+        return call.join().orElseThrow();
+    }
+
+    private static long count(RaftClient client, Job.State state) throws CallException, InterruptedException {
+        return queue(client).read(state).value();
     }
 
     private void groups(String... arguments) throws Exception {
