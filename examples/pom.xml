@@ -9,6 +9,7 @@
   <packaging>pom</packaging>
   <modules>
     <module>flags</module>
+    <module>coordinator</module>
     <module>sharded-store</module>
     <module>job-queue</module>
     <module>migration</module>

@@ -1,0 +1,32 @@
+// Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
+package example.coordinator;
+
+import io.jangada.raftnode.Codec;
+import io.jangada.raftnode.Schema;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What the hosts and their clients agree on. */
+final class Protocol {
+    static final long CLUSTER = 7;
+    static final long GROUP = 1;
+
+    /** A member that ignored a field of a newer version would apply another command than its peers. */
+    private static final JsonMapper JSON = JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+    static final Codec<List<Lock>> LOCKS = json(new TypeReference<>() {});
+
+    /** A command returns its lock, or nothing if it had no effect. A query is a name, and its answer has the locks of that name. */
+    static final Schema<Command, Optional<Lock>, String, List<Lock>> SCHEMA = Schema
+            .of(json(new TypeReference<Command>() {}), json(new TypeReference<Optional<Lock>>() {}), Codec.utf8(), LOCKS)
+            .withCommandVersion(Command::version);
+
+    private Protocol() {}
+
+    private static <T> Codec<T> json(TypeReference<T> type) {
+        return Codec.of(JSON.writerFor(type)::writeValueAsBytes, JSON.readerFor(type)::readValue);
+    }
+}
