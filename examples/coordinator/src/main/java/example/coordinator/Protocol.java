@@ -14,8 +14,9 @@ final class Protocol {
     static final long CLUSTER = 7;
     static final long GROUP = 1;
 
-    /** A member that ignored a field of a newer version would apply another command than its peers. */
-    private static final JsonMapper JSON = JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    /** Strict, because a member that ignored or guessed a field could apply another command than a peer of another version. */
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES).build();
 
     static final Codec<List<Lock>> LOCKS = json(new TypeReference<>() {});
 

@@ -17,8 +17,9 @@ final class Protocol {
     /** The key that the state signals when a job becomes ready. */
     static final String JOB_READY = "ready";
 
-    /** A member that ignored a field of a newer version would apply another command than its peers. */
-    private static final JsonMapper JSON = JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    /** Strict, because a member that ignored or guessed a field could apply another command than a peer of another version. */
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES).build();
 
     /** A command returns its job, or nothing if no job fits. A query asks for the number of jobs in a state. */
     static final Schema<JobCommand, Optional<Job>, Job.State, Long> SCHEMA = Schema
