@@ -9,25 +9,25 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** The rows of a directory state's sessions, and their file in a save. Belongs to the thread that calls the state machine. */
+/** The rows of a directory state's sessions and timers, and their file in a save. Belongs to the thread that calls the state machine. */
 public final class SavedSessions {
-    /** Sorted, so that equal tables give equal files. */
-    private final Map<Bytes, Bytes> rows = new TreeMap<>(Comparator.comparing(Bytes::asByteBuffer));
+    /** Sorted, so that equal tables give equal files. Bare arrays, because each timer has a row, and there may be millions. */
+    private final Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compare);
 
     public void change(Map<Bytes, Bytes> put, Set<Bytes> deleted) {
-        rows.putAll(put);
-        deleted.forEach(rows::remove);
+        put.forEach((key, value) -> rows.put(key.toByteArray(), value.toByteArray()));
+        deleted.forEach(key -> rows.remove(key.toByteArray()));
     }
 
     public void read(BiConsumer<Bytes, Bytes> reader) {
-        rows.forEach(reader);
+        rows.forEach((key, value) -> reader.accept(Bytes.wrap(key), Bytes.wrap(value)));
     }
 
     /** Returns the size of the file; 0 if it needs none. The manifest has its version and its checksum. */
@@ -38,10 +38,10 @@ public final class SavedSessions {
         try (var out = new DataOutputStream(
                 new BufferedOutputStream(Files.newOutputStream(file)))) {
             out.writeInt(rows.size());
-            for (Map.Entry<Bytes, Bytes> row : rows.entrySet()) {
-                for (Bytes field : List.of(row.getKey(), row.getValue())) {
-                    out.writeInt(field.size());
-                    out.write(field.toByteArray());
+            for (Map.Entry<byte[], byte[]> row : rows.entrySet()) {
+                for (byte[] field : List.of(row.getKey(), row.getValue())) {
+                    out.writeInt(field.length);
+                    out.write(field);
                 }
             }
         }
@@ -60,7 +60,7 @@ public final class SavedSessions {
         }
     }
 
-    private static Bytes readField(DataInputStream in) throws IOException {
+    private static byte[] readField(DataInputStream in) throws IOException {
         int size = in.readInt();
         byte[] field = in.readNBytes(Math.max(0, size));
         if (field.length != size) {
@@ -68,6 +68,6 @@ public final class SavedSessions {
                     "the saved session table is corrupt: a field has " + field.length
                             + " bytes, expected " + size);
         }
-        return Bytes.wrap(field);
+        return field;
     }
 }
