@@ -119,7 +119,7 @@ class ClientHookTest {
         ServerSocket port = hosts.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
         var call = callAt(port);
         RawClient host = hosts.closing(new RawClient(port.accept()));
-        assertThat(host.next()).contains(new ClientMessage.Hello(1, 2, TestHosts.CLUSTER));
+        assertThat(host.next()).contains(new ClientMessage.Hello(1, 3, TestHosts.CLUSTER));
 
         assertThat(host.send(new ClientMessage.Welcome(1, 1, 1_000)).next()).isEmpty();
 
@@ -131,7 +131,7 @@ class ClientHookTest {
         ServerSocket port = hosts.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
         var _ = callAt(port);
         RawClient host = hosts.closing(new RawClient(port.accept()));
-        assertThat(host.next()).contains(new ClientMessage.Hello(1, 2, TestHosts.CLUSTER));
+        assertThat(host.next()).contains(new ClientMessage.Hello(1, 3, TestHosts.CLUSTER));
         var open = (ClientMessage.Request) host.send(new ClientMessage.Welcome(2, 1, 1_000)).next()
                 .orElseThrow();
 

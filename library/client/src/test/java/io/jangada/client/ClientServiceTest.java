@@ -56,10 +56,10 @@ class ClientServiceTest {
 
         assertRefused(hosts.closing(RaftClient.builder(8, List.of(address)).open()).call(1, ADD),
                 Refusal.REJECTED, "cluster 7, not 8");
-        assertRejected(raw().send(new ClientMessage.Hello(3, 4, 7)),
-                "version 2, but the client supports 3 to 4; upgrade the host");
+        assertRejected(raw().send(new ClientMessage.Hello(4, 5, 7)),
+                "versions 2 to 3, but the client supports 4 to 5; upgrade the host");
         assertRejected(raw().send(new ClientMessage.Hello(1, 1, 7)),
-                "version 2, but the client supports 1 to 1; upgrade the client");
+                "versions 2 to 3, but the client supports 1 to 1; upgrade the client");
     }
 
     @Test

@@ -37,6 +37,11 @@ final class StalledForces implements EventLoops {
         Objects.requireNonNull(named.get("apply-" + Long.toHexString(member))).busy(stalls);
     }
 
+    /** Whether the member's node loop runs no tasks from now on, as in a stopped process. */
+    void pause(long member, boolean isPaused) {
+        Objects.requireNonNull(named.get("raft-node-" + Long.toHexString(member))).busy(isPaused);
+    }
+
     /** The member's WAL loop runs no tasks from now on. */
     void stallLog(long member) {
         Objects.requireNonNull(named.get(WAL + Long.toHexString(member))).busy(true);
