@@ -19,6 +19,7 @@ class PagesTest {
     @CsvSource({
         "README.md, library/raftnode/src/test/java/io/jangada/examples/ReplicatedCounterTest.java",
         "docs/library/embedding.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
+        "docs/library/services.md, library/raftnode/src/test/java/io/jangada/examples/ServicesTutorialTest.java",
         "docs/library/many-groups.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/members.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
         "docs/library/state-machine-faults.md, library/raftnode/src/test/java/io/jangada/examples/EmbeddingTutorialTest.java",
