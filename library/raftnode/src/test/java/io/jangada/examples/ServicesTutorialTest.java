@@ -84,13 +84,12 @@ class ServicesTutorialTest {
             Holder first = group.call("alice");
 
             long seen = 0;
-            Holder holder;
-            while (!(holder = group.call("bob")).owner().equals("bob")) {
+            while (!group.call("bob").owner().equals("bob")) {
                 seen = group.await("lock", seen, Duration.ofMinutes(1)).index();
             }
 
             assertThat(first.owner()).isEqualTo("alice");
-            assertThat(holder.token()).isGreaterThan(first.token());
+            assertThat(group.read("").value().token()).isGreaterThan(first.token());
         }
     }
 }

@@ -48,12 +48,12 @@ class TypedGroupTest {
                 .isInstanceOfSatisfying(CallException.Refused.class,
                         refused -> assertThat(refused.retry()).isFalse())
                 .hasMessageContaining("no such command: set a soon");
-        for (Supplier<?> way : List.<Supplier<?>>of(() -> node.propose(INVALID),
+        for (var way : List.<Supplier<CompletableFuture<?>>>of(() -> node.propose(INVALID),
                 () -> node.propose(SessionStateMachine.plain(INVALID)),
                 () -> node.proposeAsLeader(INVALID, 1),
                 () -> Session.callOnce(node, INVALID, Cluster.LONG),
                 () -> session.call(INVALID).propose())) {
-            assertThatIllegalArgumentException().isThrownBy(way::get)
+            assertThatIllegalArgumentException().isThrownBy(() -> way.get().join())
                     .withMessageContaining("the group's schema cannot decode the command");
         }
         program.hosts.pause();
