@@ -1,7 +1,10 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raft.node;
 
-import java.util.ArrayDeque;
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue that gives up a large array whenever it becomes empty. So a node that was busy once takes little memory while it is idle. For one
@@ -9,23 +12,29 @@ import java.util.ArrayDeque;
  */
 final class BurstQueue<T> {
     private static final int KEPT_MAX = 16;
+    private static final @Nullable Object[] NONE = {};
 
-    private ArrayDeque<T> items = new ArrayDeque<>(0);
-    private boolean isLarge;
+    /** The items are in [first, end). */
+    private @Nullable Object[] items = NONE;
+    private int first;
+    private int end;
 
     void add(T item) {
-        items.add(item);
-        isLarge |= items.size() > KEPT_MAX;
+        if (end == items.length) {
+            items = Arrays.copyOfRange(items, first, first + Math.max(2, 2 * size()));
+            end -= first;
+            first = 0;
+        }
+        items[end++] = item;
     }
 
     /** Moves all items to the end of {@code target}. */
     void moveTo(BurstQueue<T> target) {
-        if (isLarge && target.isEmpty()) {
-            ArrayDeque<T> empty = target.items;
+        if (size() > KEPT_MAX && target.isEmpty()) {
             target.items = items;
-            target.isLarge = true;
-            items = empty;
-            isLarge = false;
+            target.first = first;
+            target.end = end;
+            clear();
         }
         while (!isEmpty()) {
             target.add(remove());
@@ -33,29 +42,34 @@ final class BurstQueue<T> {
     }
 
     /** The oldest item. There must be one. */
+    @SuppressWarnings("unchecked") // Only add stores items.
     T element() {
-        return items.element();
+        return (T) requireNonNull(items[first]);
     }
 
     /** Removes the oldest item. There must be one. */
     T remove() {
-        T oldest = items.remove();
-        if (isLarge && items.isEmpty()) {
-            clear();
+        T oldest = element();
+        items[first++] = null;
+        if (isEmpty()) {
+            items = items.length > KEPT_MAX ? NONE : items;
+            first = 0;
+            end = 0;
         }
         return oldest;
     }
 
     void clear() {
-        items = new ArrayDeque<>(KEPT_MAX);
-        isLarge = false;
+        items = NONE;
+        first = 0;
+        end = 0;
     }
 
     int size() {
-        return items.size();
+        return end - first;
     }
 
     boolean isEmpty() {
-        return items.isEmpty();
+        return first == end;
     }
 }
