@@ -76,10 +76,10 @@ public final class HistoryImport implements AutoCloseable {
         if (link.previous().isPut()) {
             firstReplacingRevision = Math.min(firstReplacingRevision, id.main());
         }
-        ByteString row = Version.encode(link, changed);
-        pending.put(Table.CURRENT, key, Version.current(link, changed, row));
-        pending.put(Table.HISTORY, id.row(), row);
-        historyBytes += Usage.changeBytes(link, row.size());
+        Version.Encoded rows = Version.encode(link, changed);
+        pending.put(Table.CURRENT, key, rows.current());
+        pending.put(Table.HISTORY, id.row(), rows.history());
+        historyBytes += Usage.changeBytes(link, rows.history().size());
         if (link.isMilestone()) {
             pending.put(Table.INDEX, Rows.milestone(Rows.indexOf(key), id.main(), id.sub()),
                     Rows.milestoneValue(id.type()));

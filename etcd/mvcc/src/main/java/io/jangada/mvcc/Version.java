@@ -40,8 +40,11 @@ record Version(Link link, ByteString content) {
     /** The size of the zero and the length, which replace a long key-value. */
     private static final int LENGTH_BYTES = 1 + Integer.BYTES;
 
-    /** Encodes the row for {@code keyValue}. For a deletion, it stores only the key. */
-    static ByteString encode(Link link, KeyValue keyValue) {
+    /** The two rows of a change. */
+    record Encoded(ByteString history, ByteString current) {}
+
+    /** Encodes the rows for {@code keyValue}. For a deletion, they store only the key. */
+    static Encoded encode(Link link, KeyValue keyValue) {
         KeyValue stored = link.id().isPut() ? keyValue : KeyValue.deleted(keyValue.key(), 0);
         byte[] row = new byte[linkBytes(link) + stored.encodedBytes()];
         CodedOutputStream out = CodedOutputStream.newInstance(row);
@@ -54,25 +57,21 @@ record Version(Link link, ByteString content) {
                     "internal error: cannot encode a key revision for storage; please report this bug",
                     impossible);
         }
-        return UnsafeByteOperations.unsafeWrap(row);
+        ByteString history = UnsafeByteOperations.unsafeWrap(row);
+        boolean isRepeated = row.length <= REPEATED_BYTES_MAX || !link.id().isPut();
+        return new Encoded(history, isRepeated ? history : shortRow(link, keyValue, row));
     }
 
-    /**
-     * Encodes the row in CURRENT for a change of {@code keyValue}, whose row in HISTORY is
-     * {@code row}.
-     */
-    static ByteString current(Link link, KeyValue keyValue, ByteString row) {
-        if (row.size() <= REPEATED_BYTES_MAX || !link.id().isPut()) {
-            return row;
-        }
+    /** The row in CURRENT for a long put of {@code keyValue}, whose row in HISTORY is {@code row}. */
+    private static ByteString shortRow(Link link, KeyValue keyValue, byte[] row) {
         int linkBytes = linkBytes(link);
         byte[] current = new byte[linkBytes + LENGTH_BYTES
                 + CodedOutputStream.computeUInt64SizeNoTag(keyValue.createRevision())
                 + CodedOutputStream.computeUInt64SizeNoTag(keyValue.version())
                 + CodedOutputStream.computeUInt64SizeNoTag(keyValue.lease()) + Integer.BYTES];
-        row.substring(0, linkBytes).copyTo(current, 0);
+        System.arraycopy(row, 0, current, 0, linkBytes);
         ByteBuffer.wrap(current).put(linkBytes, IN_HISTORY).putInt(linkBytes + 1,
-                row.size() - linkBytes);
+                row.length - linkBytes);
         int numbersAt = linkBytes + LENGTH_BYTES;
         CodedOutputStream out = CodedOutputStream.newInstance(current, numbersAt,
                 current.length - numbersAt);
@@ -80,7 +79,7 @@ record Version(Link link, ByteString content) {
             out.writeUInt64NoTag(keyValue.createRevision());
             out.writeUInt64NoTag(keyValue.version());
             out.writeUInt64NoTag(keyValue.lease());
-            out.writeFixed32NoTag(crc(row.substring(linkBytes).asReadOnlyByteBuffer())
+            out.writeFixed32NoTag(crc(ByteBuffer.wrap(row, linkBytes, row.length - linkBytes))
                     ^ crc(ByteBuffer.wrap(current, 0, current.length - Integer.BYTES)));
             out.checkNoSpaceLeft();
         } catch (IOException impossible) {

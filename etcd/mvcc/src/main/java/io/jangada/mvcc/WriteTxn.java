@@ -402,10 +402,10 @@ public final class WriteTxn {
     private void record(Link link, Event event, Batch into) {
         ChangeId change = link.id();
         ByteString key = event.keyValue().key();
-        ByteString row = Version.encode(link, event.keyValue());
-        into.put(Table.CURRENT, key, Version.current(link, event.keyValue(), row));
-        into.put(Table.HISTORY, change.row(), row);
-        historyBytes += Usage.changeBytes(link, row.size());
+        Version.Encoded rows = Version.encode(link, event.keyValue());
+        into.put(Table.CURRENT, key, rows.current());
+        into.put(Table.HISTORY, change.row(), rows.history());
+        historyBytes += Usage.changeBytes(link, rows.history().size());
         if (link.isMilestone()) {
             into.put(Table.INDEX,
                     Rows.milestone(Rows.indexOf(key), change.main(), change.sub()),

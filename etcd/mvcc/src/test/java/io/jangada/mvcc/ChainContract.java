@@ -357,9 +357,9 @@ public abstract class ChainContract {
             ByteString third = Version.encode(
                     new Link(new ChangeId(4, 0, EventType.PUT), 3,
                             new ChangeId(3, 0, EventType.PUT)),
-                    new KeyValue(bytes("a"), 2, 4, 3, bytes("3"), 0));
+                    new KeyValue(bytes("a"), 2, 4, 3, bytes("3"), 0)).history();
             ByteString stray = Version.encode(Link.first(new ChangeId(3, 0, EventType.PUT)),
-                    new KeyValue(bytes("a"), 3, 3, 1, bytes("2"), 0));
+                    new KeyValue(bytes("a"), 3, 3, 1, bytes("2"), 0)).history();
             for (ByteString wrong : List.of(third, stray)) {
                 Batch swap = new Batch();
                 swap.put(Table.HISTORY, new ChangeId(3, 0, EventType.PUT).row(), wrong);

@@ -57,7 +57,7 @@ final class LatestCacheTest {
     void followsACompaction() {
         ByteString key = StoreContract.bytes("a");
         Link gone = Link.first(new ChangeId(2, 0, EventType.DELETE));
-        ByteString tombstone = Version.encode(gone, KeyValue.deleted(key, 2));
+        ByteString tombstone = Version.encode(gone, KeyValue.deleted(key, 2)).history();
         MemoryBackend backend = new MemoryBackend();
         Batch batch = new Batch();
         batch.put(Table.CURRENT, key, tombstone);

@@ -27,11 +27,11 @@ final class VersionTest {
     @Test
     void isWrittenAsDocumented() {
         Link link = new Link(put(300, 1), 2, put(2, 0));
-        assertThat(hex(Version.encode(link, PUT_AT_300))).isEqualTo(HEADER + CONTENT);
+        assertThat(hex(Version.encode(link, PUT_AT_300).history())).isEqualTo(HEADER + CONTENT);
         Link gone = new Link(deletion(300, 1), 2, put(2, 0));
-        assertThat(hex(Version.encode(gone, PUT_AT_300)))
+        assertThat(hex(Version.encode(gone, PUT_AT_300).history()))
                 .isEqualTo("02" + "ac02" + "03" + "ab02" + "00" + "0a0161");
-        assertThat(hex(Version.encode(Link.first(put(300, 0)), PUT_AT_300)))
+        assertThat(hex(Version.encode(Link.first(put(300, 0)), PUT_AT_300).history()))
                 .isEqualTo("01" + "ac02" + "00" + "00" + CONTENT);
     }
 
@@ -60,7 +60,7 @@ final class VersionTest {
             KeyValue keyValue = id.isPut()
                     ? new KeyValue(KEY, 1, main, 3, Rows.number(i), 7)
                     : KeyValue.deleted(KEY, main);
-            ByteString row = Version.encode(link, keyValue);
+            ByteString row = Version.encode(link, keyValue).history();
             assertThat(Version.link(row.substring(0,
                     Math.min(Version.HEAD_BYTES_MAX, row.size())))).as("seed %d", seed)
                     .isEqualTo(link);
@@ -76,7 +76,7 @@ final class VersionTest {
         Link link = new Link(put(300, 1), 2, put(2, 0));
         ByteString value = ByteString.copyFrom(new byte[16 << 10]);
         KeyValue keyValue = new KeyValue(KEY, 2, 300, 4, value, 7);
-        ByteString row = Version.current(link, keyValue, Version.encode(link, keyValue));
+        ByteString row = Version.encode(link, keyValue).current();
         String withoutCrc = HEADER + "00" + "00004010" + "02" + "04" + "07";
         int crc = ChecksumTest.crc(keyValue.encode());
         assertThat(hex(row)).isEqualTo(withoutCrc + "%08x"
@@ -91,7 +91,7 @@ final class VersionTest {
                 .isEqualTo(keyValue.encodedBytes());
 
         ByteString whole = bytes(HEADER + CONTENT);
-        assertThat(Version.current(link, PUT_AT_300, whole)).isSameAs(whole);
+        assertThat(Version.encode(link, PUT_AT_300).current()).isEqualTo(whole);
         assertThat(Version.decode(whole).keyValueBytes())
                 .isEqualTo(CONTENT.length() / 2);
         ByteString cut = row.substring(0, row.size() - 8);
