@@ -27,6 +27,7 @@ final class JoinedWrites extends ChannelOutboundHandlerAdapter {
     private final List<ByteBuf> waiting = new ArrayList<>();
     private List<ChannelPromise> promises = new ArrayList<>();
     private int waitingBytes;
+    private boolean isFlushed;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -36,6 +37,7 @@ final class JoinedWrites extends ChannelOutboundHandlerAdapter {
     /* If the client does not read, each write goes on alone. The channel then counts its objects too, and StalledClients limits them. */
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        isFlushed = false;
         if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES_MAX
                 || !context.channel().isWritable()) {
             writeWaiting(context);
@@ -50,10 +52,14 @@ final class JoinedWrites extends ChannelOutboundHandlerAdapter {
         }
     }
 
+    /* The codec flushes after each read. Even with nothing to send, the TLS handler would take a buffer and call its engine. */
     @Override
     public void flush(ChannelHandlerContext context) {
-        writeWaiting(context);
-        context.flush();
+        if (!isFlushed) {
+            isFlushed = true;
+            writeWaiting(context);
+            context.flush();
+        }
     }
 
     /* The channel is closed, so it fails the waiting writes. */
