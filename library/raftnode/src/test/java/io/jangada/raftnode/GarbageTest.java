@@ -93,13 +93,21 @@ class GarbageTest {
      */
     @Test
     void proposalAllocatesTwoCopiesAndLittleElse() {
-        int count = 16 * IN_FLIGHT;
+        assertThat(bytesForEach(IN_FLIGHT, 16 * IN_FLIGHT)).isLessThan(2_050);
+    }
+
+    /** Without the optimizing compiler, it takes 14,900 bytes, because it shares no Ready, message or write with other proposals. */
+    @Test
+    void loneProposalAllocatesLittle() {
+        replicate(1, 10); // This links the code for small batches.
+
+        assertThat(bytesForEach(1, 40)).isLessThan(15_500);
+    }
+
+    private long bytesForEach(int inFlight, int count) {
         long before = THREADS.getCurrentThreadAllocatedBytes() - encodedBytes;
-
-        replicate(IN_FLIGHT, count);
-
-        long bytes = THREADS.getCurrentThreadAllocatedBytes() - encodedBytes - before;
-        assertThat(bytes / count).isLessThan(2_050);
+        replicate(inFlight, count);
+        return (THREADS.getCurrentThreadAllocatedBytes() - encodedBytes - before) / count;
     }
 
     @Test

@@ -81,7 +81,14 @@ final class LogContent {
                 yield RecordFormat.entryType(buffer.get(at + RecordFormat.ENTRY_TYPE_AT))
                         .isPresent();
             }
-            case RecordFormat.HARD_STATE -> hardState(group, id, buffer.slice(body, bodyBytes));
+            case RecordFormat.HARD_STATE -> {
+                if (bodyBytes != BatchBuffer.HARD_STATE_BYTES) {
+                    yield false;
+                }
+                hardState(group, new HardState(id.term(), buffer.getLong(body), id.index()),
+                        buffer.getLong(body + Long.BYTES));
+                yield true;
+            }
             case RecordFormat.MARK -> mark(group, id, buffer.slice(body, bodyBytes));
             case RecordFormat.RESET -> {
                 group.replayReset();
@@ -102,16 +109,11 @@ final class LogContent {
         return last;
     }
 
-    private boolean hardState(StoredGroup group, EntryId termAndCommit, ByteBuffer body) {
-        if (body.remaining() != 2 * Long.BYTES) {
-            return false;
-        }
-        group.replayHardState(
-                new HardState(termAndCommit.term(), body.getLong(0), termAndCommit.index()));
+    private void hardState(StoredGroup group, HardState state, long lastIndex) {
+        group.replayHardState(state);
         if (inFirstBatch) {
-            group.purgedTo(body.getLong(Long.BYTES));
+            group.purgedTo(lastIndex);
         }
-        return true;
     }
 
     private static boolean mark(StoredGroup group, EntryId id, ByteBuffer body) {

@@ -19,6 +19,6 @@ public record HardState(long term, long vote, long commit) {
 
     /** Whether all three are 0. */
     public boolean isEmpty() {
-        return equals(EMPTY);
+        return term == 0 && vote == 0 && commit == 0;
     }
 }

@@ -21,7 +21,8 @@ final class TransferWaiters {
      * them.
      */
     void tell(List<TransferEnd> ends) {
-        for (TransferEnd end : ends) {
+        for (int i = 0; i < ends.size(); i++) {
+            TransferEnd end = ends.get(i);
             List<Waiter> told = waiters.stream()
                     .filter(waiter -> waiter.target == end.target()).toList();
             waiters.removeAll(told);

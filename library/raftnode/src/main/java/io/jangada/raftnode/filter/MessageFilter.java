@@ -187,8 +187,10 @@ public final class MessageFilter {
     }
 
     private static Verdict checkProposal(Message.Propose proposed, Situation now) {
-        if (!proposed.entries().stream().allMatch(MessageFilter::hasKnownFormat)) {
-            return new Drop(Reason.UNKNOWN_FORMAT);
+        for (int i = 0; i < proposed.entries().size(); i++) {
+            if (!hasKnownFormat(proposed.entries().get(i))) {
+                return new Drop(Reason.UNKNOWN_FORMAT);
+            }
         }
         if (!now.has(Fact.REFUSES_COMMANDS)) {
             return new Pass(proposed);

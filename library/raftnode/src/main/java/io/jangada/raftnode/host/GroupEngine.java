@@ -99,9 +99,21 @@ record GroupEngine(Group group, Proposals<?> proposals, Reads reads, MembershipC
             group.termChanged(term);
         }
         List<Message> voteRequests = outbox.send(ready.messages());
-        ready.storageAppend().ifPresent(append -> save(append.withResponses(voteRequests)));
-        ready.storageApply().ifPresent(this::apply);
-        ready.softState().ifPresent(group::roleChanged);
+        if (ready.storageAppend().isPresent()) {
+            save(ready.storageAppend().get().withResponses(voteRequests));
+        }
+        if (ready.storageApply().isPresent()) {
+            apply(ready.storageApply().get());
+        }
+        if (ready.softState().isPresent()) {
+            group.roleChanged(ready.softState().get());
+        }
+        if (!ready.droppedReads().isEmpty() || !ready.readStates().isEmpty()) {
+            notifyReads(ready);
+        }
+    }
+
+    private void notifyReads(Ready ready) {
         ready.droppedReads().forEach(read -> reads.dropped(read.context(), read.reason()));
         ready.readStates().forEach(read -> {
             timeline.readIndexKnown(read.context(), read.index());

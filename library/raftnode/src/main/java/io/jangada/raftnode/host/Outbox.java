@@ -9,7 +9,6 @@ import io.jangada.raftnode.state.Group;
 import io.jangada.raftnode.state.GroupPart;
 import io.jangada.raftnode.state.Inbox;
 import io.jangada.raftnode.trace.Timeline;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,15 +42,17 @@ final class Outbox implements GroupPart {
 
     /** Sends {@code messages}, except vote requests, which it returns. */
     List<Message> send(List<Message> messages) {
-        List<Message> voteRequests = new ArrayList<>();
-        for (Message message : messages) {
-            if (message instanceof Message.VoteRequest) {
-                voteRequests.add(message);
+        boolean hasVoteRequests = false;
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.get(i) instanceof Message.VoteRequest) {
+                hasVoteRequests = true;
             } else {
-                send(message);
+                send(messages.get(i));
             }
         }
-        return voteRequests;
+        return hasVoteRequests
+                ? messages.stream().filter(Message.VoteRequest.class::isInstance).toList()
+                : List.of();
     }
 
     private void send(Message message) {

@@ -269,9 +269,10 @@ public final class GroupLog implements GroupPart, WalClient {
     /** Records that the state machine has applied {@code done}, up to {@code index}. Returns about the memory that these entries take. */
     public long applied(List<StorageApply> done, long index) {
         long bytes = 0;
-        for (StorageApply apply : done) {
-            storage.applied(apply.entries());
-            bytes += ENTRY_BYTES * apply.entries().size() + Entry.encodedBytes(apply.entries());
+        for (int i = 0; i < done.size(); i++) {
+            List<Entry> entries = done.get(i).entries();
+            storage.applied(entries);
+            bytes += ENTRY_BYTES * entries.size() + Entry.encodedBytes(entries);
         }
         if (eviction == null) {
             eviction = new Eviction(group, storage,

@@ -328,8 +328,6 @@ public final class WalWriter {
             }
             if (forceNeeded) {
                 force();
-                forceCount++;
-                publish();
                 forceNeeded = false;
             }
             full = false;
@@ -357,6 +355,7 @@ public final class WalWriter {
         publish();
         try {
             wal.force();
+            forceCount++;
         } finally {
             forceBegunNanos = OptionalLong.empty();
             publish();
@@ -417,13 +416,13 @@ public final class WalWriter {
 
     private void tell() throws WalException {
         // A reused map would keep a table for all groups, and each call would clear all of it.
-        Map<WalClient, List<StorageAppend>> written = new LinkedHashMap<>();
+        Map<WalClient, List<StorageAppend>> written = LinkedHashMap.newLinkedHashMap(1);
         boolean hasMark = false;
         for (Job job : buffered) {
             switch (job) {
                 case AppendJob(WalClient client, StorageAppend append, long bytes) -> {
                     waitingBytes.addAndGet(-bytes);
-                    written.computeIfAbsent(client, _ -> new ArrayList<>()).add(append);
+                    written.computeIfAbsent(client, _ -> new ArrayList<>(1)).add(append);
                 }
                 case MarkJob _ -> hasMark = true;
                 case ResetJob _ -> hasMark = true;

@@ -41,6 +41,10 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
         return FlightRecorder.isInitialized();
     }
 
+    private boolean isObserved() {
+        return !metrics.equals(RaftMetrics.NONE) || isRecorded();
+    }
+
     private void tell(Consumer<RaftMetrics> figure) {
         try {
             Interrupts.clearAfter(() -> figure.accept(metrics));
@@ -54,7 +58,7 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
 
     /** Measures a proposal, if there are metrics or recordings. */
     public void proposed(long group, CompletableFuture<? extends ProposalResult<?>> future) {
-        if (metrics.equals(RaftMetrics.NONE) && !isRecorded()) {
+        if (!isObserved()) {
             return;
         }
         long begunNanos = begin();
@@ -74,6 +78,9 @@ public record Instruments(RaftMetrics metrics, Clock clock) {
 
     /** Reports that {@code bytes} were written to the log and forced since {@code begunNanos}. */
     public void walForced(long begunNanos, long bytes) {
+        if (!isObserved()) {
+            return;
+        }
         Duration duration = since(begunNanos);
         tell(told -> {
             Interrupts.clearAfter(() -> told.walForced(duration));

@@ -23,7 +23,8 @@ public final class OnlyVoter {
 
     /** Whether {@code member} alone votes in {@code members}. Learners do not count. */
     public static boolean is(long member, ConfState members) {
-        return !members.isJoint() && members.voters().equals(List.of(member));
+        return !members.isJoint() && members.voters().size() == 1
+                && members.voters().getFirst() == member;
     }
 
     /** Whether the log shows that {@code member} alone votes: at its mark, and no entry adds a voter. Blocks while it reads. */
