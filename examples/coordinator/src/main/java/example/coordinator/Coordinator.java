@@ -17,9 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * The client. An election is a lock whose holder leads, and a list of live members is one lock for each member. The methods block through
- * any outage, until you interrupt them. Thread-safe.
+ * an outage, for as long as the group's timeout allows. Thread-safe.
  *
- * @param group in this process or elsewhere
  * @param self names this client as the holder of its locks
  * @param ttl how long this client's locks outlast it. Leave time to find a new leader of the group: 10 s is a good value
  */
@@ -35,7 +34,7 @@ public record Coordinator(TypedGroup<Command, Optional<Lock>, String, List<Lock>
 
     /**
      * Waits for the lock or the leadership {@code name}, and runs {@code work} on a virtual thread. The calling thread renews the lock
-     * meanwhile, and then releases it. If the renewals end early, this method interrupts the work and waits for it; the lock then expires.
+     * meanwhile, and then releases it. If a renewal fails, this method interrupts the work and waits for it; the lock then expires.
      *
      * @throws CancellationException if the lock was lost
      * @throws ExecutionException if the work has thrown
@@ -46,7 +45,7 @@ public record Coordinator(TypedGroup<Command, Optional<Lock>, String, List<Lock>
         Thread worker = Thread.startVirtualThread(task);
         try {
             while (!worker.join(ttl.dividedBy(4))) {
-                if (call(new Renew(token)).isEmpty()) {
+                if (group.call(new Renew(name, token)).isEmpty()) {
                     throw new CancellationException("lost token " + token);
                 }
             }
@@ -54,8 +53,26 @@ public record Coordinator(TypedGroup<Command, Optional<Lock>, String, List<Lock>
             worker.interrupt();
             worker.join();
         }
-        call(new Release(token));
+        group.call(new Release(name, token));
         return task.get();
+    }
+
+    private long acquire(String name) throws CallException, InterruptedException {
+        for (long seen = 0;; seen = group.await(name, seen, Duration.ofHours(1)).index()) {
+            Optional<Lock> lock = group.call(new Acquire(name, self, ttl));
+            if (lock.isPresent()) {
+                return lock.get().token();
+            }
+        }
+    }
+
+    /** Gives {@code listener} the leader of an election or the members of a list: now, and after changes. It may skip or repeat a state. */
+    public void watch(String name, Consumer<List<Lock>> listener) throws CallException, InterruptedException {
+        while (true) {
+            var answer = group.read(name);
+            listener.accept(answer.value());
+            group.await(name, answer.index(), Duration.ofHours(1));
+        }
     }
 
     /** Like {@link #withLock}, and the list {@code service + "/"} has this client while {@code work} runs. */
@@ -64,52 +81,7 @@ public record Coordinator(TypedGroup<Command, Optional<Lock>, String, List<Lock>
     }
 
     /** Changes the holder that others see, once all hosts run version 2. False if the lock is lost. */
-    public boolean proclaim(long token, String holder) throws CallException, InterruptedException {
-        return call(new Proclaim(token, holder)).isPresent();
-    }
-
-    /** Gives {@code listener} the leader of an election or the members of a list: now, and after changes. It may skip or repeat a state. */
-    public void watch(String name, Consumer<List<Lock>> listener) throws CallException, InterruptedException {
-        while (true) {
-            var answer = retry(() -> group.read(name));
-            listener.accept(answer.value());
-            awaitChange(name, answer.index());
-        }
-    }
-
-    /* If an attempt takes the lock and its result is lost, nobody renews that lock. A later attempt then succeeds after the TTL. */
-    private long acquire(String name) throws CallException, InterruptedException {
-        for (long seen = 0;; seen = awaitChange(name, seen)) {
-            Optional<Lock> lock = call(new Acquire(name, self, ttl));
-            if (lock.isPresent()) {
-                return lock.get().token();
-            }
-        }
-    }
-
-    private Optional<Lock> call(Command command) throws CallException, InterruptedException {
-        return retry(() -> group.call(command));
-    }
-
-    private long awaitChange(String name, long seen) throws CallException, InterruptedException {
-        return retry(() -> group.await(name, seen, Duration.ofHours(1))).index();
-    }
-
-    private interface Request<T> {
-        T send() throws CallException, InterruptedException;
-    }
-
-    /** Also retries after an unknown outcome, because no command here does harm if the group applies it twice. */
-    private static <T> T retry(Request<T> request) throws CallException, InterruptedException {
-        while (true) {
-            try {
-                return request.send();
-            } catch (CallException failure) {
-                if (failure instanceof CallException.Refused refused && !refused.retry()) {
-                    throw refused;
-                }
-                Thread.sleep(100); // An overloaded client refuses at once.
-            }
-        }
+    public boolean proclaim(String name, long token, String holder) throws CallException, InterruptedException {
+        return group.call(new Proclaim(name, token, holder)).isPresent();
     }
 }

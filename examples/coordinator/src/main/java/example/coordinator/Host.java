@@ -19,12 +19,13 @@ final class Host {
     private Host() {}
 
     static void start(Member self, List<Member> members, Path directory) throws IOException {
-        RaftHost host = RaftHost.builder(Protocol.CLUSTER, self.id(), directory).listen(self.addresses()).version(VERSION).open();
+        RaftHost host = RaftHost.builder(Protocol.CLUSTER, self.id(), directory)
+                .listen(self.addresses()).version(VERSION).open();
         Runtime.getRuntime().addShutdownHook(new Thread(host::close));
         Locks locks = new Locks();
         var node = host.start(GroupConfig.builder(Protocol.GROUP, GroupStart.NEW, members).build(), locks.stateMachine());
-        ClientService.builder(host, clientAddress(self)).addresses(Host::clientAddress).admin(AdminAccess.loopback()).open()
-                .serve(node, Protocol.SCHEMA, locks::find);
+        ClientService.builder(host, clientAddress(self)).addresses(Host::clientAddress).admin(AdminAccess.loopback())
+                .open().serve(node, Protocol.SCHEMA, locks::find);
     }
 
     static HostPort clientAddress(Member member) {

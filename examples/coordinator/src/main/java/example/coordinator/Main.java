@@ -41,8 +41,10 @@ public final class Main {
         return IntStream.range(0, each.length).mapToObj(i -> Member.of(i + 1, each[i])).toList();
     }
 
+    /** The client retries each request for a long time, so that holders and watchers outlast an outage. */
     static RaftClient.Builder client(List<Member> members) {
-        return RaftClient.builder(Protocol.CLUSTER, members.stream().map(Host::clientAddress).toList());
+        return RaftClient.builder(Protocol.CLUSTER, members.stream().map(Host::clientAddress).toList())
+                .timeout(Duration.ofDays(1));
     }
 
     private static void run(List<Member> members, String verb, String first, String last)

@@ -45,7 +45,7 @@ class LocksTest {
     void lockExpiresOneTtlAfterItsLastRenewal() {
         Lock first = acquire("printer", "ann");
         cluster.runFor(TTL.dividedBy(2));
-        assertEquals(Optional.of(first), call(new Renew(first.token())));
+        assertEquals(Optional.of(first), call(new Renew("printer", first.token())));
 
         cluster.runFor(TTL.minusMillis(200));
         assertEquals(Optional.empty(), call(new Acquire("printer", "bob", TTL)));
@@ -57,11 +57,11 @@ class LocksTest {
     @Test
     void lateCommandsLeaveALaterAcquisitionAlone() {
         long old = acquire("printer", "ann").token();
-        call(new Release(old));
+        call(new Release("printer", old));
         Lock later = acquire("printer", "ann");
 
-        assertEquals(Optional.empty(), call(new Renew(old)));
-        assertEquals(Optional.empty(), call(new Release(old)));
+        assertEquals(Optional.empty(), call(new Renew("printer", old)));
+        assertEquals(Optional.empty(), call(new Release("printer", old)));
         assertEquals(List.of(later), find("printer"));
     }
 
@@ -88,7 +88,7 @@ class LocksTest {
         CompletableFuture<WaitResult> change = group().awaitAsync("web/", bob.token(), Duration.ofHours(1));
 
         cluster.runFor(TTL.dividedBy(2));
-        call(new Renew(bob.token()));
+        call(new Renew(bob.name(), bob.token()));
         acquire("website", "eve");
         assertFalse(change.isDone());
 
@@ -99,7 +99,7 @@ class LocksTest {
     @Test
     void proclaimNeedsVersion2OnAllMembers() {
         Duration hour = Duration.ofHours(1);
-        var proclaim = new Proclaim(call(new Acquire("primary", "old", hour)).orElseThrow().token(), "new");
+        var proclaim = new Proclaim("primary", call(new Acquire("primary", "old", hour)).orElseThrow().token(), "new");
         for (long member : MEMBERS) {
             var failure = assertThrows(CompletionException.class, () -> call(proclaim));
             assertTrue(assertInstanceOf(CallException.Refused.class, failure.getCause()).retry());
@@ -113,14 +113,15 @@ class LocksTest {
     @Test
     void commandsKeepTheirFormatInTheLog() {
         assertEquals(new Acquire("a", "b", TTL), decode("{'@type':'acquire','name':'a','holder':'b','ttl':'PT10S'}"));
-        assertEquals(new Renew(1), decode("{'@type':'renew','token':1}"));
-        assertEquals(new Release(1), decode("{'@type':'release','token':1}"));
-        assertEquals(new Proclaim(1, "b"), decode("{'@type':'proclaim','token':1,'holder':'b'}"));
+        assertEquals(new Renew("a", 1), decode("{'@type':'renew','name':'a','token':1}"));
+        assertEquals(new Release("a", 1), decode("{'@type':'release','name':'a','token':1}"));
+        assertEquals(new Proclaim("a", 1, "b"), decode("{'@type':'proclaim','name':'a','token':1,'holder':'b'}"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"null", "{'@type':'steal','name':'a'}", "{'@type':'renew'}", "{'@type':'acquire','holder':'b','ttl':'PT10S'}",
-        "{'@type':'renew','token':1,'force':true}", "{'@type':'acquire','name':'a','holder':'b'}",
+        "{'@type':'renew','name':'a','token':1,'force':true}", "{'@type':'renew','name':null,'token':1}",
+        "{'@type':'acquire','name':'a','holder':'b'}",
         "{'@type':'acquire','name':'a','holder':'b','ttl':'PT-1S'}", "{'@type':'acquire','name':'a','holder':'b','ttl':'P9999D'}"})
     void memberRefusesToProposeAnInvalidCommand(String command) {
         var leader = cluster.node(cluster.leader());
