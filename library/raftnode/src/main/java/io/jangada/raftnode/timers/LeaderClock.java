@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the time in which one leader could have committed a command. A client that renews a lock must not lose it because the group was
+ * Counts the time in which one leader could have answered a command. A client that renews a lock must not lose it because the group was
  * unable to take the renewal. So this clock stands still
  *
  * <ul>
  * <li>while the process is paused, because it reads the {@link RunningClock};
  * <li>once a quorum has been silent for half an election timeout;
- * <li>once entries have waited that long without any commit, as when the followers' disks hang;
+ * <li>once entries have waited that long and the leader has applied none, as when the followers' disks hang, or during a long save;
  * <li>while the leader refuses commands because of full disks.
  * </ul>
  *
  * <p>The leader notices an outage a little late, and its clients notice the end late. So after a pause, a silence or an election, the clock
- * waits for one more election timeout. It does not wait after slow commits, or a slow disk could stop it for good.
+ * waits for one more election timeout. It does not wait after slow entries, or a slow disk could stop it for good.
  *
  * <p>Belongs to the node loop.
  */
@@ -41,8 +41,8 @@ final class LeaderClock {
     private long judgedNanos;
     private long resumeNanos;
     private long pauseCount;
-    private long commit;
-    private long committedNanos;
+    private long applied;
+    private long appliedNanos;
     private boolean isServing = true;
     private long countedNanos;
 
@@ -59,7 +59,7 @@ final class LeaderClock {
         pauseCount = clock.pauseCount();
         sampledNanos = beginNanos;
         judgedNanos = beginNanos;
-        committedNanos = beginNanos;
+        appliedNanos = beginNanos;
         resumeNanos = followsElection ? beginNanos + timeoutNanos : beginNanos;
     }
 
@@ -90,14 +90,14 @@ final class LeaderClock {
     private void judge(long nowNanos) {
         judgedNanos = nowNanos;
         BasicStatus status = group.core().basicStatus();
-        if (status.hardState().commit() != commit || commit == status.last().index()) {
-            commit = status.hardState().commit();
-            committedNanos = nowNanos;
+        if (status.applied() != applied || applied == status.last().index()) {
+            applied = status.applied();
+            appliedNanos = nowNanos;
         }
         boolean hasQuorum = group.status().isMajority(member -> isHeard(member, nowNanos));
         boolean hasPaused = pauseCount != clock.pauseCount();
         pauseCount = clock.pauseCount();
-        isServing = hasQuorum && nowNanos - committedNanos <= patienceNanos
+        isServing = hasQuorum && nowNanos - appliedNanos <= patienceNanos
                 && group.status().refusal().isEmpty();
         if (isServing && hasPaused) { // A sleeping leader may have run for long since its last sample.
             countedNanos += countableNanos(nowNanos - clock.pauseNanosMax());
