@@ -9,6 +9,7 @@ import io.jangada.simulation.internal.cluster.Disasters;
 import io.jangada.simulation.internal.kit.BrokenPromise;
 import io.jangada.simulation.internal.kit.Testbed;
 import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.locks.LockRun;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.program.ProgramRun;
 import io.jangada.simulation.internal.repair.RepairRun;
@@ -36,7 +37,7 @@ public final class Simulation {
 
     /** The runs that a seed may have, in their order. Each has its own cluster. */
     enum Part {
-        WORLD, PROGRAM, LONG_RUN, SPARSE, OPERATOR, REPAIRS, VOLUMES, SERVERS
+        WORLD, PROGRAM, LONG_RUN, SPARSE, OPERATOR, REPAIRS, VOLUMES, SERVERS, LOCKS
     }
 
     private Simulation(Scenario scenario) {
@@ -76,6 +77,10 @@ public final class Simulation {
     }
 
     private void run(Set<Part> parts) {
+        if (scenario.seed() >= LockRun.ALONE_SEED) {
+            loops.runFor(new LockRun(scenario.seed(), trace).run(scenario.span()));
+            return;
+        }
         if (scenario.seed() >= ServerRun.ALONE_SEED) {
             loops.runFor(runServers());
             return;
@@ -111,6 +116,9 @@ public final class Simulation {
         }
         if (parts.contains(Part.SERVERS) && ServerRun.takesPart(scenario)) {
             runServers();
+        }
+        if (parts.contains(Part.LOCKS) && LockRun.takesPart(scenario)) {
+            new LockRun(scenario.seed(), trace).run(scenario.span());
         }
     }
 

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingInt;
 
 import io.jangada.simulation.Simulation.Part;
 import io.jangada.simulation.internal.aging.LongRun;
+import io.jangada.simulation.internal.locks.LockRun;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.program.ProgramRun;
 import io.jangada.simulation.internal.repair.RepairRun;
@@ -44,7 +45,8 @@ record PlantedBug(String name, String what, Set<Fault> faults, Runs runs, String
             "Groups: sparse", new Runs(Part.SPARSE, LongRun.FIRST_SEED, Seeds.STEP),
             "Groups: repaired", new Runs(Part.REPAIRS, RepairRun.ALONE_SEED, 1),
             "Groups: on wrong volumes", new Runs(Part.VOLUMES, VolumeRun.ALONE_SEED, 1),
-            "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1));
+            "Groups: of whole servers", new Runs(Part.SERVERS, ServerRun.ALONE_SEED, 1),
+            "Groups: of a lock service", new Runs(Part.LOCKS, LockRun.ALONE_SEED, 1));
     private static final String SCENARIO = "Scenario: ";
     private static final String FILE = "+++ b/";
     private static final String CHANGE = "@@ -";

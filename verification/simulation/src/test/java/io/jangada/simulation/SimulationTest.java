@@ -15,6 +15,7 @@ import io.jangada.simulation.internal.aging.LongRun;
 import io.jangada.simulation.internal.client.Client;
 import io.jangada.simulation.internal.client.Reply;
 import io.jangada.simulation.internal.kit.Trace;
+import io.jangada.simulation.internal.locks.LockRun;
 import io.jangada.simulation.internal.operator.Operator;
 import io.jangada.simulation.internal.repair.RepairRun;
 import io.jangada.simulation.internal.repair.SparseRun;
@@ -55,7 +56,7 @@ class SimulationTest {
         areKept(FIRST_SEED, SEEDS);
     }
 
-    /** Only the seeds from 1000 on have shards, repair runs and server runs. Four in a row have all other kinds of runs too. */
+    /** Only the seeds from 1000 on have shards, repair runs, server runs and lock runs. Four in a row have all other kinds of runs too. */
     @Tag("thorough")
     @Tag("gate")
     @Test
@@ -155,6 +156,24 @@ class SimulationTest {
         }).distinct()).hasSize(30);
         assertThat(String.join("\n", events)).contains("lacks [LOG]", "lacks [HOST]",
                 "gets [DATABASE] of another history", "gets a backup", "refuses to start");
+    }
+
+    @Tag("thorough")
+    @Test
+    void lockRunKeepsEveryPromiseAndRepeatsItself() {
+        List<String> events = new ArrayList<>();
+
+        assertThat(LongStream.rangeClosed(0, 10).map(run -> {
+            long seed = LockRun.ALONE_SEED + run % 10;
+            System.out.println("the lock run's seed is " + seed);
+            Trace trace = new Trace(() -> 0);
+            new LockRun(seed, trace).run(Duration.ofSeconds(30));
+            events.addAll(trace.lines());
+            return trace.hash();
+        }).distinct()).hasSize(10);
+        assertThat(String.join("\n", events)).contains("fires", "restores", "crashes", "freezes",
+                "is suspended", "waits for its disk", "stops applying", "has a full disk",
+                "shifts its wall clock", "asks for a transfer", "is partitioned");
     }
 
     private static void areKept(long firstSeed, int count) {

@@ -102,6 +102,11 @@ public final class Machine {
         return isUp() && !isStalled;
     }
 
+    /** Whether no thread runs: the machine is down, frozen or suspended. */
+    public boolean isHalted() {
+        return !isUp() || running().loops().isPaused();
+    }
+
     public RaftHost host() {
         return running().host();
     }
@@ -235,6 +240,21 @@ public final class Machine {
 
     public void freeze() {
         stall("freezes", MemberLoops::pause);
+    }
+
+    /** Like {@link #freeze}, but the monotonic clock stops too. */
+    public void suspend() {
+        stall("is suspended", MemberLoops::suspend);
+    }
+
+    /** Sets the wall clock {@code shift} ahead of the right time, until the next call or a crash. */
+    public void shiftWallClock(Duration shift) {
+        if (!shift.isZero()) {
+            bed.tell(this + " shifts its wall clock by " + shift);
+        }
+        if (isUp()) {
+            running().loops().shiftWallClock(shift);
+        }
     }
 
     public void blockDisk() {

@@ -29,6 +29,7 @@ public final class MemberLoops implements EventLoops {
     private boolean suspended;
     private long suspendedSinceNanos;
     private long suspendedBeforeNanos;
+    private long wallShiftNanos;
 
     /** @param rate the rate of the process's clock; 1 is exact */
     public MemberLoops(VirtualEventLoops loops, String name, double rate) {
@@ -68,9 +69,14 @@ public final class MemberLoops implements EventLoops {
 
             @Override
             public long wallNanos() {
-                return (long) (worldNanos() * rate);
+                return (long) (worldNanos() * rate) + wallShiftNanos;
             }
         };
+    }
+
+    /** Sets the wall clock {@code shift} ahead of the right time, or behind it. */
+    public void shiftWallClock(Duration shift) {
+        wallShiftNanos = shift.toNanos();
     }
 
     private long worldNanos() {
@@ -95,6 +101,11 @@ public final class MemberLoops implements EventLoops {
     /** Whether a loop is paused, or spends time on a task. */
     public boolean isHeldUp() {
         return all.stream().anyMatch(one -> one.paused || one.busy || one.runs);
+    }
+
+    /** Whether all loops are paused. */
+    public boolean isPaused() {
+        return all.stream().allMatch(one -> one.paused);
     }
 
     /** Ends the process. Pending tasks never run. */
