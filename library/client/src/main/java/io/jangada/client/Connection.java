@@ -76,7 +76,7 @@ final class Connection extends SimpleChannelInboundHandler<ClientMessage> {
                         + " bytes, but the host's messageBytesMax is " + welcome.messageBytesMax()
                         + "; send a smaller request, or raise that limit");
             } else if (attempt.isWait() && welcome.version() < ClientMessage.VERSION_WITH_WAITS) {
-                attempt.fail(Failure.REFUSED,
+                attempt.fail(Failure.REJECTED,
                         "the host's release cannot wait for a key; upgrade the host");
             } else {
                 sent.put(++requestCount, attempt);

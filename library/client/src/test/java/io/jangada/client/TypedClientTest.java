@@ -226,8 +226,8 @@ class TypedClientTest {
     void hostOfRelease070GetsNoWait() throws Exception {
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             RaftClient client = hosts.client(new HostPort("127.0.0.1", port.getLocalPort()),
-                    settings -> settings.timeout(Duration.ofSeconds(2)).attemptTimeout(LONG));
-            var wait = client.group(1, SCHEMA).awaitAsync("a", 0, Duration.ofMillis(1));
+                    settings -> settings.attemptTimeout(LONG));
+            var wait = client.group(1, SCHEMA).awaitAsync("a", 0, Duration.ofDays(1));
             RawClient host = hosts.closing(new RawClient(port.accept()));
             assertThat(host.next()).containsInstanceOf(ClientMessage.Hello.class);
 

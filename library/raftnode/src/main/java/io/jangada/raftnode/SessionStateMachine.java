@@ -120,7 +120,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public boolean isPersistent() {
-        SessionSearch.reached(setup);
+        SessionSearch.reached(setup, machine);
         boolean _ = machine.isPersistent(); // The host finds a DirectoryStateMachine by this call.
         return machine instanceof StagedStateMachine;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.jangada.network.Courier;
 import io.jangada.raft.model.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,9 +23,9 @@ class GroupTimeTest {
     /** The leader notices an outage within this time. */
     private static final long NOTICE_MILLIS = 750;
 
-    /** Each keeps the group from committing, and lets member 1 lead throughout or again. */
+    /** Each keeps the group from answering a command. */
     enum Outage {
-        PAUSED_PROCESSES, HUNG_DISKS, FULL_DISK, PARTITION
+        PAUSED_PROCESSES, HUNG_DISKS, HUNG_STATES, FULL_DISK, PARTITION
     }
 
     @Test
@@ -87,6 +88,7 @@ class GroupTimeTest {
                         program.cluster.stalls.resumeLog(id);
                     }
                 }
+                case HUNG_STATES -> program.cluster.stalls.stallApplies(id, isOn);
                 case FULL_DISK -> program.node(id).stateFull(isOn);
                 case PARTITION -> {
                     if (isOn) {
@@ -126,6 +128,48 @@ class GroupTimeTest {
 
         assertThat(program.call(1, "time")).isLessThanOrEqualTo(5_000);
         assertThat(program.node(1).status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void steadyDelayLetsLittleTimePassBeforeAResult() throws IOException {
+        Reminders program = new Reminders(MEMORY).start();
+        program.call(1, "time");
+        for (long millis = 100; millis <= 1_000; millis += 100) { // All at once, it would look like a partition.
+            program.cluster.courier = delayedBy(program, millis);
+            program.runFor(2_000);
+        }
+        Runnable load = () -> {
+            var _ = program.node(1).propose(Bytes.utf8("nothing"));
+            program.runFor(20);
+        };
+        for (int i = 0; i < 200; i++) {
+            load.run();
+        }
+
+        var first = program.group(1).callAsync("time");
+        while (!first.isDone()) {
+            load.run();
+        }
+
+        assertThat(program.call(1, "time") - first.join()).isBetween(1L, 1_100L);
+    }
+
+    private static Courier delayedBy(Reminders program, long millis) {
+        EventLoop links = program.cluster.loops.loop("slow", thrown -> fail(thrown));
+        return (_, deliver, _) -> links.schedule(deliver, Duration.ofMillis(millis).toNanos());
+    }
+
+    @Test
+    void timerThatATimerSetsGetsNoTimeFromBeforeItsEntry() throws IOException {
+        Reminders program = new Reminders(MEMORY).start();
+        program.call(1, "set again 1000");
+        program.runFor(950);
+        program.cluster.stalls.stallApplies(1, true);
+        program.runFor(450);
+        program.cluster.stalls.stallApplies(1, false);
+        program.millisUntilFired(1, "again");
+
+        assertThat(program.millisUntilFired(1, "next")).isBetween(5_000L, 5_010L);
     }
 
     @Test
@@ -169,9 +213,7 @@ class GroupTimeTest {
     void slowCommitsSlowTheTimeDownButDoNotStopIt() throws IOException {
         Reminders program = new Reminders(MEMORY).start();
         program.call(1, "set a 5000");
-        program.cluster.courier = (parcel, deliver, _) -> program.cluster.loops
-                .loop("slow", thrown -> fail(thrown))
-                .schedule(deliver, Duration.ofMillis(400).toNanos());
+        program.cluster.courier = delayedBy(program, 400);
 
         assertThat(program.millisUntilFired(1, "a")).isBetween(5_000L, 15_000L);
     }

@@ -183,6 +183,22 @@ class KeyWaitsTest {
     }
 
     @Test
+    void memberThatDoesNotApplySendsOnlyRemoteCallersElsewhere() throws IOException {
+        long index = program.start().call(3, "nothing");
+        var local = await(3, "a", index);
+        List<QueryResult<WaitResult>> results = new ArrayList<>();
+        GroupInternals.sessions(program.node(3)).await(Bytes.utf8("a"), index, MINUTE.toNanos(),
+                results::add);
+
+        program.cluster.stalls.stallApplies(3, true);
+        program.call(1, "signal a");
+        program.runFor(1_300);
+
+        assertThat(results).containsExactly(new QueryResult.Refused<>(DropReason.LAGGING, 1));
+        assertThat(local).isNotDone();
+    }
+
+    @Test
     void memberWithoutALeaderSendsRemoteCallersElsewhere() throws IOException {
         long index = program.start().call(3, "nothing");
         List<QueryResult<WaitResult>> results = new ArrayList<>();

@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 /**
  * A program with timers on three {@link Hosts}. Its commands are "set KEY MILLIS", "cancel KEY", "signal KEY", "time" and "nothing". A result
  * is the group's time for "time", and the entry's index otherwise. The state has a line for each timer that has fired, and such a timer
- * signals its key. The timer "fail" throws.
+ * signals its key. The timer "fail" throws, and "again" sets "next" for 5 s.
  */
 final class Reminders {
     static final Codec<Long> NUMBERS = Codec.of(number -> number.toString().getBytes(UTF_8),
@@ -199,6 +199,9 @@ final class Reminders {
     private static String fire(String key, ApplyContext context) {
         if (key.equals("fail")) {
             throw new IllegalStateException("as asked");
+        }
+        if (key.equals("again")) {
+            context.schedule("next", Duration.ofSeconds(5));
         }
         context.signal(key);
         return key + " at " + context.index() + " " + context.groupTime().toMillis();

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.raft.model.Bytes;
+import io.jangada.raft.model.ConfChange;
+import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -283,5 +286,52 @@ class TimersTest {
 
         program.wrapper = Reminders::withSessions;
         assertThat(program.start().call(1, "time")).isZero();
+    }
+
+    @Test
+    void wrapperThatDropsTheContextDoesNotStart() throws IOException {
+        Reminders program = new Reminders(MEMORY);
+        program.wrapper = machine -> Reminders.withSessions(new BatchesOnly(machine));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> program.start(1))
+                .withMessageContaining("must forward that call and onTimer");
+    }
+
+    /** A wrapper as release 0.7.0 has described it. */
+    private record BatchesOnly(StateMachine<Long> machine) implements StateMachine<Long> {
+        @Override
+        public boolean isPersistent() {
+            return machine.isPersistent();
+        }
+
+        @Override
+        public AppliedState recover() throws IOException {
+            return machine.recover();
+        }
+
+        @Override
+        public void initialize(AppliedState first) throws IOException {
+            machine.initialize(first);
+        }
+
+        @Override
+        public List<Long> apply(List<Command> batch) {
+            return machine.apply(batch);
+        }
+
+        @Override
+        public void applyConfChange(EntryId id, ConfChange change, ConfState result) {
+            machine.applyConfChange(id, change, result);
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            return machine.snapshot();
+        }
+
+        @Override
+        public void restore(AppliedState at, InputStream in) throws IOException {
+            machine.restore(at, in);
+        }
     }
 }

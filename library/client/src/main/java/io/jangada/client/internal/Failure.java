@@ -20,7 +20,7 @@ public enum Failure {
     RESULT_LOST(6),
     /** The client has not sent the request, because it has no connection. */
     UNREACHABLE(7),
-    /** The client has not sent the request, because one end has rejected the other in the handshake. */
+    /** The client has not sent the request, because one end has rejected the other in the handshake, or the host is too old for it. */
     REJECTED(8),
     /** A failure has stopped the group on the host. */
     GROUP_FAILED(9),

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.reads;
 
+import io.jangada.raft.BasicStatus;
 import io.jangada.raft.DropReason;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.Consistency;
@@ -34,7 +35,8 @@ public final class KeyWaits implements GroupPart {
     /**
      * A wait for a signal of {@code key} after {@code afterIndex}.
      *
-     * @param mayMove whether the caller can ask another member. This one then refuses the wait once it has had no leader for an election timeout
+     * @param mayMove whether the caller can ask another member. This one then refuses the wait once it has had no leader, or has applied
+     *     none of its committed entries, for an election timeout
      */
     public record Request(Bytes key, long afterIndex, long withinNanos, boolean mayMove) {}
 
@@ -79,6 +81,9 @@ public final class KeyWaits implements GroupPart {
     /** Those of them whose deadline has not passed. */
     private final TreeSet<Wait> byDeadline = new TreeSet<>();
     private long count;
+    /** The applied index at the last tick, and for how many ticks it has stood still behind the commit index. Node loop. */
+    private long appliedIndex;
+    private long stalledTicks;
     private final AtomicBoolean isLeaderCheckSet = new AtomicBoolean();
 
     public KeyWaits(Group group, Inbox inbox, Reads reads, KeySignals signals) {
@@ -179,14 +184,26 @@ public final class KeyWaits implements GroupPart {
     private void checkLeader() {
         isLeaderCheckSet.set(false);
         if (group.status().leader() == 0) {
-            all().stream().filter(wait -> wait.request.mayMove())
-                    .forEach(wait -> end(wait, refusal(DropReason.NO_LEADER)));
+            sendElsewhere(DropReason.NO_LEADER);
         }
     }
 
-    /** A removed member gets no further signals. */
+    private void sendElsewhere(DropReason reason) {
+        all().stream().filter(wait -> wait.request.mayMove())
+                .forEach(wait -> end(wait, refusal(reason)));
+    }
+
+    /** A member that was removed, or does not apply, makes no signals. It does not sleep while it has entries to apply. */
     @Override
     public void tick(long nowTick) {
+        BasicStatus status = group.core().basicStatus();
+        boolean isStalled = status.applied() == appliedIndex
+                && appliedIndex < status.hardState().commit();
+        appliedIndex = status.applied();
+        stalledTicks = isStalled ? stalledTicks + 1 : 0;
+        if (stalledTicks >= group.config().electionTimeoutTicks()) {
+            sendElsewhere(DropReason.LAGGING);
+        }
         if (group.status().isRemoved()) {
             all().forEach(wait -> end(wait, refusal(DropReason.NOT_A_MEMBER)));
         }

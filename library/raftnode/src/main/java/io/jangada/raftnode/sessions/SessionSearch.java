@@ -2,6 +2,9 @@
 package io.jangada.raftnode.sessions;
 
 import io.jangada.raft.model.Entry;
+import io.jangada.raftnode.ApplyContext;
+import io.jangada.raftnode.Command;
+import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,6 +19,8 @@ public final class SessionSearch {
     private static final ScopedValue<SessionSearch> CURRENT = ScopedValue.newInstance();
 
     private @Nullable SessionSetup found;
+    /** Whether the state machine inside those sessions does not pass their context on. */
+    private boolean dropsContext;
 
     /** A call of a state machine. */
     interface Call<E extends Exception> {
@@ -49,19 +54,36 @@ public final class SessionSearch {
         }
     }
 
+    /** Like {@link #reached}, for sessions that will now call {@code isPersistent} of their {@code wrapped} state machine. */
+    public static void reached(SessionSetup sessions, StateMachine<?> wrapped) {
+        if (CURRENT.isBound()) {
+            reached(sessions);
+            CURRENT.get().dropsContext = wrapped instanceof StagedStateMachine
+                    ? inherits(wrapped, StagedStateMachine.class, "stage", Command.class,
+                            ApplyContext.class)
+                    : inherits(wrapped, StateMachine.class, "apply", Command.class,
+                            ApplyContext.class);
+        }
+    }
+
     /**
-     * Fails the search of this thread if it has reached {@code state} without sessions, and the state needs their {@code ApplyContext}. It does
-     * so if it inherits the method of {@code kind} that takes only a command. The group then refuses to start, and commits nothing.
+     * Fails the search of this thread if {@code state} needs an {@link ApplyContext}, and would get none. A state needs one if it inherits the
+     * method of {@code kind} that takes only a command. The group then refuses to start, and commits nothing.
      */
     public static void requireUnlessImplemented(Object state, Class<?> kind, String method,
             Class<?> command) {
+        if (CURRENT.isBound() && (CURRENT.get().found == null || CURRENT.get().dropsContext)
+                && inherits(state, kind, method, command)) {
+            throw EntryContext.missing(state, method);
+        }
+    }
+
+    private static boolean inherits(Object object, Class<?> kind, String method,
+            Class<?>... parameters) {
         try {
-            if (CURRENT.isBound() && CURRENT.get().found == null
-                    && state.getClass().getMethod(method, command).getDeclaringClass() == kind) {
-                throw EntryContext.missing(state, method);
-            }
+            return object.getClass().getMethod(method, parameters).getDeclaringClass() == kind;
         } catch (NoSuchMethodException _) {
-            // A native image may omit the method's metadata. The first command then fails with the same advice.
+            return false; // A native image may omit the method's metadata. The first command then fails with the same advice.
         }
     }
 

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  * <li>while the process is paused, because it reads the {@link RunningClock};
  * <li>once a quorum has been silent for half an election timeout;
- * <li>once entries have waited that long and the leader has applied none, as when the followers' disks hang, or during a long save;
+ * <li>once an entry has waited that long to be committed and applied, as when disks hang, or during a long save. The clock then follows the
+ *     newest entry, so a steady delay only slows it down;
  * <li>while the leader refuses commands because of full disks.
  * </ul>
  *
@@ -41,8 +42,9 @@ final class LeaderClock {
     private long judgedNanos;
     private long resumeNanos;
     private long pauseCount;
-    private long applied;
-    private long appliedNanos;
+    /** The last entry at {@link #awaitedNanos}. */
+    private long awaitedIndex;
+    private long awaitedNanos;
     private boolean isServing = true;
     private long countedNanos;
 
@@ -59,7 +61,7 @@ final class LeaderClock {
         pauseCount = clock.pauseCount();
         sampledNanos = beginNanos;
         judgedNanos = beginNanos;
-        appliedNanos = beginNanos;
+        awaitedNanos = beginNanos;
         resumeNanos = followsElection ? beginNanos + timeoutNanos : beginNanos;
     }
 
@@ -90,14 +92,14 @@ final class LeaderClock {
     private void judge(long nowNanos) {
         judgedNanos = nowNanos;
         BasicStatus status = group.core().basicStatus();
-        if (status.applied() != applied || applied == status.last().index()) {
-            applied = status.applied();
-            appliedNanos = nowNanos;
+        if (status.applied() >= awaitedIndex) {
+            awaitedIndex = status.last().index();
+            awaitedNanos = nowNanos;
         }
         boolean hasQuorum = group.status().isMajority(member -> isHeard(member, nowNanos));
         boolean hasPaused = pauseCount != clock.pauseCount();
         pauseCount = clock.pauseCount();
-        isServing = hasQuorum && nowNanos - appliedNanos <= patienceNanos
+        isServing = hasQuorum && nowNanos - awaitedNanos <= patienceNanos
                 && group.status().refusal().isEmpty();
         if (isServing && hasPaused) { // A sleeping leader may have run for long since its last sample.
             countedNanos += countableNanos(nowNanos - clock.pauseNanosMax());

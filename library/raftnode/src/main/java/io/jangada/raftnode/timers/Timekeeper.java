@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader logs the time ahead of each batch of proposals, after that batch has arrived. Later entries then have only time that has
  * passed since, apart from less than a millisecond. That is why a timer is never early, even for the client that has set it. The leader also
- * logs the time before a transfer.
+ * logs the time before it fires timers, and before a transfer.
  *
  * <h2>The timers</h2>
  *
@@ -100,6 +100,7 @@ public final class Timekeeper implements GroupPart {
         }
         if (outlook.dueCount() > 0) {
             if (appliedIndex >= fireIndex && group.status().refusal().isEmpty()) {
+                logElapsed(own); // A timer may set another one.
                 logFires(outlook.dueCount());
             }
         } else if (outlook.remainingMillis() != Long.MAX_VALUE && appliedIndex >= elapsedIndex) {
