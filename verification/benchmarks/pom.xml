@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-mvcc</artifactId>
     </dependency>
     <dependency>

@@ -9,9 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** A JVM that runs {@link SystemRun}. It is idle until a measurement is requested. Main thread. */
-final class MeasuredProcess implements AutoCloseable {
+/** A JVM that runs one system, such as a {@link SystemRun}. It is idle until a measurement is requested. Main thread. */
+public final class MeasuredProcess implements AutoCloseable {
     private final String system;
     private final Path home;
     private final Process process;
@@ -27,7 +28,7 @@ final class MeasuredProcess implements AutoCloseable {
     }
 
     /** Starts {@code command}. Its members keep their files in {@code home}. */
-    static MeasuredProcess start(String system, Path home, List<String> command)
+    public static MeasuredProcess start(String system, Path home, List<String> command)
             throws IOException {
         return new MeasuredProcess(system, home, new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -44,15 +45,20 @@ final class MeasuredProcess implements AutoCloseable {
      * @throws IOException if the process ends instead
      */
     Figures measure(Point point) throws IOException {
-        asks.println(point.payloadBytes() + " " + point.inFlight());
+        return ask(point.payloadBytes() + " " + point.inFlight(), line -> Figures.parse(line)
+                .filter(one -> one.point().equals(point)).map(Figures.Told::figures));
+    }
+
+    /** Like {@link #measure}, for any {@code request}. Returns the first line of the output that {@code parser} accepts. */
+    public <T> T ask(String request, Function<String, Optional<T>> parser) throws IOException {
+        asks.println(request);
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-            Optional<Figures.Told> told = Figures.parse(line).filter(
-                    one -> one.point().equals(point));
+            Optional<T> told = parser.apply(line);
             if (told.isPresent()) {
-                return told.get().figures();
+                return told.get();
             }
         }
-        throw new IOException(system + " has ended instead of measuring " + point);
+        throw new IOException(system + " has ended instead of measuring " + request);
     }
 
     /**
@@ -60,7 +66,7 @@ final class MeasuredProcess implements AutoCloseable {
      *
      * @throws IOException if it fails, for example because its members do not agree
      */
-    void finish() throws IOException, InterruptedException {
+    public void finish() throws IOException, InterruptedException {
         asks.close();
         int code = process.waitFor();
         if (code != 0) {
