@@ -3,6 +3,10 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.jangada.harness.FreePorts;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The TLS files of two connected members change, in right and wrong ways. */
 @Tag("thorough")
@@ -44,6 +50,7 @@ class CertificateChangesTest {
     private final List<Integer> ports;
     private final List<EtcdServer> servers = new ArrayList<>();
     private String clientScheme = "http";
+    private List<String> peerSchemes = List.of("https", "https");
 
     CertificateChangesTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
@@ -73,6 +80,28 @@ class CertificateChangesTest {
         repair();
         awaitWell();
         breaks(() -> copy(newCa.file(), "m1/ca.crt"), OUTWARD, INWARD);
+    }
+
+    /* Only the direction from m1 fails, and the files of m1 stay the same. */
+    @Test
+    void peerWarnsOfAChangedCertificateWithoutARequest() throws Throwable {
+        startCluster();
+
+        awaitWarning(() -> install(oldCa.clientOnly("peer", HOST), "m0/member"),
+                () -> install(oldCa.mutual("peer", HOST), "m0/member"));
+    }
+
+    @Test
+    void memberWarnsOfAChangedUrlWithoutARequest() throws Throwable {
+        peerSchemes = List.of("https", "http");
+        startCluster();
+        String id = run("member", "list").lines().filter(line -> line.contains(" m1,")).findAny()
+                .orElseThrow().split(",", 2)[0];
+
+        awaitWarning(
+                () -> run("member", "update", id,
+                        "--peer-urls=" + peerUrl(1).replace("http:", "https:")),
+                () -> run("member", "update", id, "--peer-urls=" + peerUrl(1)));
     }
 
     @Test
@@ -142,7 +171,7 @@ class CertificateChangesTest {
     }
 
     private String peerUrl(int member) {
-        return "https://" + HOST + ":" + ports.get(2 + member);
+        return peerSchemes.get(member) + "://" + HOST + ":" + ports.get(2 + member);
     }
 
     private void install(PeerTls issued, String name) throws IOException {
@@ -164,6 +193,33 @@ class CertificateChangesTest {
             repair();
             awaitWell();
             change.execute();
+        }
+    }
+
+    /* The waits end before the periodic test connections. If the machine stalls, the open connections close, and the step begins again. */
+    private void awaitWarning(Executable change, Executable undo) throws Throwable {
+        var warnings = new Semaphore(0);
+        var appender = new AppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                warnings.release();
+            }
+        };
+        appender.start();
+        var log = (Logger) LoggerFactory.getLogger("io.jangada.server.internal.health.PeerTrials");
+        log.setLevel(Level.WARN); // The commands in this JVM let only errors pass.
+        log.addAppender(appender);
+        try {
+            change.execute();
+            while (!warnings.tryAcquire(30, TimeUnit.SECONDS)) {
+                assertThat(run("doctor")).as("no warning").contains(DISCONNECTED);
+                undo.execute();
+                awaitWell();
+                change.execute();
+            }
+        } finally {
+            log.detachAppender(appender);
+            log.setLevel(null);
         }
     }
 

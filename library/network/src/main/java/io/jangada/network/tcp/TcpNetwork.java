@@ -195,7 +195,8 @@ public final class TcpNetwork implements Network {
         send.start(dialer, peer.get());
     }
 
-    private synchronized Optional<PeerAddress> address(long peer) {
+    /** The addresses at which this network dials {@code peer}; empty if the peer is unknown, or this network is not running. Any thread. */
+    public synchronized Optional<PeerAddress> address(long peer) {
         return closed || listener == null
                 ? Optional.empty()
                 : Optional.ofNullable(addresses.get(peer));

@@ -4,9 +4,11 @@ package io.jangada.server.internal.duties;
 import com.google.protobuf.WireFormat;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.raft.model.Bytes;
+import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.RaftNode;
 import io.jangada.raftnode.internal.GroupInternals;
+import io.jangada.server.internal.time.TimerGrid;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +40,7 @@ public final class LazyMember {
 
     private final RaftNode<?> node;
     private final EventLoop loop;
+    private final Clock clock;
     private final GroupInternals group;
     /** Completes when the member has caught up; null while it is lazy. */
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> caughtUp = new AtomicReference<>(
@@ -49,9 +52,10 @@ public final class LazyMember {
     private long commit;
 
     /** A member that is not lazy before {@link #start}. */
-    public LazyMember(RaftNode<?> node, EventLoop loop) {
+    public LazyMember(RaftNode<?> node, EventLoop loop, Clock clock) {
         this.node = node;
         this.loop = loop;
+        this.clock = clock;
         group = GroupInternals.of(node);
         group.mayApplyLate(LazyMember::changesOnlyKeys);
     }
@@ -76,7 +80,11 @@ public final class LazyMember {
      */
     public void start(BooleanSupplier isWatched) {
         commit = node.status().commit();
-        loop.schedule(() -> look(isWatched), PERIOD_NANOS);
+        lookLater(isWatched);
+    }
+
+    private void lookLater(BooleanSupplier isWatched) {
+        loop.schedule(() -> look(isWatched), TimerGrid.delayNanos(clock.nanos(), PERIOD_NANOS));
     }
 
     private void look(BooleanSupplier isWatched) {
@@ -90,7 +98,7 @@ public final class LazyMember {
         } else {
             CompletableFuture<?> _ = endLaziness();
         }
-        loop.schedule(() -> look(isWatched), PERIOD_NANOS);
+        lookLater(isWatched);
     }
 
     /** Records a reader. The future completes when the member is as recent as one that was never lazy; if not at once, then on its loop. */

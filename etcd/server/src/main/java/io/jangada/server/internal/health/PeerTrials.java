@@ -1,9 +1,8 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.health;
 
-import io.jangada.network.Network;
 import io.jangada.network.PeerStats;
-import io.jangada.network.tcp.TcpNetwork;
+import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +20,15 @@ import org.slf4j.LoggerFactory;
  * Tries new connections to the peers that are connected. TLS checks certificates only in the handshake, so an open connection hides wrong
  * files until the next restart. A real handshake applies every rule of both ends. Each member tries its own direction.
  *
+ * <p>Handshakes would be the largest cost of an idle member. So it tries when its setup or a peer's has changed, and when a caller needs a
+ * recent result. A member cannot see a change of the DNS or of a firewall, so it also tries after each {@link #INTERVAL}.
+ *
  * <p>Belongs to the server loop.
  */
 final class PeerTrials {
-    static final Duration INTERVAL = Duration.ofSeconds(10);
+    static final Duration INTERVAL = Duration.ofMinutes(5);
+    /** The greatest age of a result that a person waits for, and of a failure. */
+    static final Duration RECENT = Duration.ofSeconds(10);
     /** The least time between two rounds, however often callers ask. */
     static final Duration PAUSE = Duration.ofSeconds(1);
     /** How long a round waits for its trials. A later result still counts. */
@@ -41,41 +43,79 @@ final class PeerTrials {
         }
     }
 
+    /** The member's connections. */
+    interface Links {
+        /** Without TLS, a member tries nothing. */
+        Links NONE = new Links() {
+            @Override
+            public List<Link> open() {
+                return List.of();
+            }
+
+            @Override
+            public Object setup() {
+                return this;
+            }
+
+            @Override
+            public CompletableFuture<Optional<String>> tryConnection(long peer) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+
+            @Override
+            public void askToTry(long peer) {}
+        };
+
+        List<Link> open();
+
+        /** Equals the former result, unless this member's TLS files, their validity or the peers' URLs have changed. */
+        Object setup();
+
+        /** Connects to {@code peer}, and returns the reason if that fails. */
+        CompletableFuture<Optional<String>> tryConnection(long peer);
+
+        /** Asks {@code peer} to try its own direction. */
+        void askToTry(long peer);
+    }
+
     private final EventLoop loop;
-    private final Supplier<List<Link>> links;
-    private final LongFunction<CompletableFuture<Optional<String>>> trial;
+    private final Clock clock;
+    private final Links links;
     private final Map<Link, String> failures = new HashMap<>();
     private final Set<Link> underWay = new HashSet<>();
+    /** The links whose trial began before the last round, and so perhaps with an older setup. */
+    private final Set<Link> outdated = new HashSet<>();
+    private Object setup;
     private boolean isPausing;
     /** The round that callers wait for, until it begins. */
     private @Nullable CompletableFuture<Void> coming;
+    /** The last round that has begun. At first, the member's own connections stand for one. */
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private long lastNanos;
 
-    /** @param trial connects to a peer, and returns the reason if that fails */
-    PeerTrials(EventLoop loop, Supplier<List<Link>> links,
-            LongFunction<CompletableFuture<Optional<String>>> trial) {
+    PeerTrials(EventLoop loop, Clock clock, Links links) {
         this.loop = loop;
+        this.clock = clock;
         this.links = links;
-        this.trial = trial;
+        setup = links.setup();
+        lastNanos = clock.nanos();
     }
 
-    /** The trials of {@code network}. Without TLS, there are none. */
-    static PeerTrials of(Network network, boolean hasTls, EventLoop loop) {
-        if (hasTls && network instanceof TcpNetwork tcp) {
-            return new PeerTrials(loop,
-                    () -> tcp.stats().stream().filter(PeerStats::isConnected).map(Link::of)
-                            .toList(),
-                    tcp::tryConnection);
-        }
-        return new PeerTrials(loop, List::of,
-                _ -> CompletableFuture.completedFuture(Optional.empty()));
-    }
-
-    /** Runs a round after each {@link #INTERVAL}, until the loop ends. */
-    void repeat() {
-        loop.schedule(() -> {
+    /** Begins a round if one is due. Called once a second. */
+    void check() {
+        Object now = links.setup();
+        if (now.equals(setup)) {
+            var _ = roundWithin(failures.isEmpty() ? INTERVAL : RECENT);
+        } else {
+            setup = now;
+            links.open().forEach(link -> links.askToTry(link.peer()));
             var _ = nextRound();
-            repeat();
-        }, INTERVAL.toNanos());
+        }
+    }
+
+    /** The end of a round that has begun less than {@code age} ago, or else of the next one. */
+    CompletableFuture<Void> roundWithin(Duration age) {
+        return coming == null && clock.nanos() - lastNanos < age.toNanos() ? last : nextRound();
     }
 
     /** Why the last trial beside {@code link} has failed; empty if it has not. */
@@ -85,7 +125,7 @@ final class PeerTrials {
 
     /** The end of a round that begins now, or after the pause. */
     CompletableFuture<Void> nextRound() {
-        if (links.get().isEmpty()) {
+        if (links.open().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         if (coming == null) {
@@ -102,14 +142,17 @@ final class PeerTrials {
             return;
         }
         coming = null;
+        last = round;
+        lastNanos = clock.nanos();
         isPausing = true;
         loop.schedule(() -> {
             isPausing = false;
             maybeBegin();
         }, PAUSE.toNanos());
         loop.schedule(() -> round.complete(null), PATIENCE.toNanos());
-        List<Link> open = links.get();
+        List<Link> open = links.open();
         failures.keySet().retainAll(open);
+        outdated.addAll(underWay);
         var _ = CompletableFuture
                 .allOf(open.stream().filter(link -> !underWay.contains(link))
                         .map(this::tryTwice).toArray(CompletableFuture<?>[]::new))
@@ -119,16 +162,19 @@ final class PeerTrials {
     /* One failure may be chance, such as a pause of either process. */
     private CompletableFuture<Void> tryTwice(Link link) {
         underWay.add(link);
-        return trial.apply(link.peer())
+        return links.tryConnection(link.peer())
                 .thenComposeAsync(failure -> failure.isPresent()
-                        ? trial.apply(link.peer())
+                        ? links.tryConnection(link.peer())
                         : CompletableFuture.completedFuture(failure), loop)
                 .thenAcceptAsync(failure -> ended(link, failure.orElse("")), loop);
     }
 
     private void ended(Link link, String failure) {
         underWay.remove(link);
-        if (failure.isEmpty() || !links.get().contains(link)) {
+        if (outdated.remove(link) && links.open().contains(link)) {
+            var _ = tryTwice(link);
+        }
+        if (failure.isEmpty() || !links.open().contains(link)) {
             failures.remove(link);
         } else if (failures.put(link, failure) == null) {
             LOGGER.warn(

@@ -140,6 +140,11 @@ final class FileHome implements MemberHome {
     }
 
     @Override
+    public boolean dialsWithTls(HostPort address) {
+        return schemes().isTls(address);
+    }
+
+    @Override
     public void followMembers(Map<Long, List<String>> peerUrls, long index) {
         schemes().follow(peerUrls, index);
     }

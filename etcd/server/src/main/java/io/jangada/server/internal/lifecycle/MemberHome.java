@@ -42,6 +42,11 @@ public interface MemberHome extends AutoCloseable {
     /** Tells the network the peer URLs in the state at the applied {@code index}, by member ID. Any thread; does not block. */
     default void followMembers(Map<Long, List<String>> peerUrls, long index) {}
 
+    /** Whether the member now connects to {@code address} with TLS. Any thread; does not block. */
+    default boolean dialsWithTls(HostPort address) {
+        return false;
+    }
+
     /** Tells the network that those URLs are current. Any thread; does not block. */
     default void caughtUp() {}
 

@@ -44,9 +44,10 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         TraceStore traces = new TraceStore();
         Timelines timelines = new Timelines(traces, member.node(), host::ask, member::name, loop,
                 shared.threads().clock(), shared.platform().newRandom());
-        LazyMember lazy = new LazyMember(member.node(), loop);
+        LazyMember lazy = new LazyMember(member.node(), loop, member::nanos);
         Answerer answerer = new ServerQuestionHandler(member.node(), shared.threads().clock(),
-                desk::answerPeer, console.attach(member, host.network()));
+                desk::answerPeer, console.attach(member, host.network()),
+                reports.checkup()::peerChanged);
         host.answerWith((from, question, reply) -> {
             var _ = lazy.read(); // The console and traces show what this member does.
             answerer.answer(from, question, reply);
@@ -64,10 +65,11 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
         RecentClients clients = new RecentClients(shared.scheduler()::clients,
                 group.member()::nanos);
         Checkup checkup = Checkup.start(group.member(), group.data().host(), shared.tls().opened(),
-                shared.threads().background(), shared.scheduler(), clients, watchFormerPeers());
+                group.data().home()::dialsWithTls, shared.threads().background(),
+                shared.scheduler(), clients, watchFormerPeers());
         ReportService reports = new ReportService(checkup, clients,
                 () -> shared.auth().state().enabled());
-        shared.metrics().attachHealth(() -> checkup.latest().gauges());
+        shared.metrics().attachHealth(() -> checkup.latest(Checkup.Reader.METRICS).gauges());
         shared.metrics().attachOrigin(group.data().identity().clusterId(),
                 () -> group.data().origin()
                         .inHistory(GroupInternals.of(group.member().node()).history()));
@@ -75,7 +77,7 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
                 shared.platform().wallClock().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);
-        ports.console().showHealth(() -> checkup.latest().json());
+        ports.console().showHealth(() -> checkup.latest(Checkup.Reader.CONSOLE).json());
         ports.site().showFindings(reports::forAnyone);
         ports.site().showView(() -> MemberView.of(group.member().config().name(),
                 group.data().identity().clusterId(), group.data().origin(), group.member().status())

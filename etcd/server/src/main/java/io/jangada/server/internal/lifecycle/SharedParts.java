@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
@@ -10,6 +11,7 @@ import io.jangada.server.internal.metrics.ServerMetrics;
 import io.jangada.server.internal.ports.MemberTls;
 import io.jangada.server.internal.scheduler.Capacities;
 import io.jangada.server.internal.scheduler.Scheduler;
+import io.jangada.server.internal.time.TimerGrid;
 
 /** The parts that exist before a start opens any port or file, and that several of its steps need. */
 record SharedParts(ServerConfig config, ServerOptions options, Platform platform,
@@ -25,17 +27,17 @@ record SharedParts(ServerConfig config, ServerOptions options, Platform platform
                 ending::failed);
         Scheduler scheduler = new Scheduler(new Capacities(platform.sizes(), config.limits()),
                 threads.clock()::nanos);
-        tickLater(scheduler, threads.serverLoop());
+        tickLater(scheduler, threads.serverLoop(), threads.clock());
         return new SharedParts(config, options, platform, threads, new Teardown(platform.workers()),
                 ending, metrics,
                 new MemberTls(config, threads.background()), new AuthStore(), new Restrictions(),
                 new CurrentMember(), scheduler);
     }
 
-    private static void tickLater(Scheduler scheduler, EventLoop loop) {
+    private static void tickLater(Scheduler scheduler, EventLoop loop, Clock clock) {
         loop.schedule(() -> {
             scheduler.tick();
-            tickLater(scheduler, loop);
-        }, Scheduler.TICK.toNanos());
+            tickLater(scheduler, loop, clock);
+        }, TimerGrid.delayNanos(clock.nanos(), Scheduler.TICK.toNanos()));
     }
 }

@@ -35,7 +35,8 @@ public sealed interface ServerQuestion {
                                 in -> new UpdateMember(readMember(in))),
                         new Kind<>(64, TraceSteps.class, TraceSteps::read),
                         new Kind<>(67, Figures.class, _ -> new Figures()),
-                        new Kind<>(69, ElectionSteps.class, _ -> new ElectionSteps())));
+                        new Kind<>(69, ElectionSteps.class, _ -> new ElectionSteps()),
+                        new Kind<>(70, TryConnections.class, _ -> new TryConnections())));
 
         private Tags() {}
     }
@@ -143,6 +144,16 @@ public sealed interface ServerQuestion {
      * <p>The answer is a JSON array of {@code ElectionStep}s.
      */
     record ElectionSteps() implements ServerQuestion {
+        @Override
+        public void write(FieldWriter out) {}
+    }
+
+    /**
+     * Asks a peer to open test connections, because the sender's TLS setup has changed.
+     *
+     * <p>The answer is empty, and does not wait for the connections.
+     */
+    record TryConnections() implements ServerQuestion {
         @Override
         public void write(FieldWriter out) {}
     }

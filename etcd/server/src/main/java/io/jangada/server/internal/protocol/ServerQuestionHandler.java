@@ -14,15 +14,21 @@ import java.util.function.Consumer;
 public final class ServerQuestionHandler implements Answerer {
     private final BiConsumer<ServerQuestion.ForLeader, Consumer<Bytes>> leader;
     private final Consumer<Consumer<Bytes>> figures;
+    private final Runnable trials;
     private final PeerSteps steps;
     private final GroupInternals group;
 
-    /** {@code leader} answers the questions for the leader, and {@code figures} those for the console's figures. */
+    /**
+     * @param leader answers the questions for the leader
+     * @param figures answers those for the console's figures
+     * @param trials begins test connections to the peers
+     */
     public ServerQuestionHandler(RaftNode<?> node, Clock clock,
             BiConsumer<ServerQuestion.ForLeader, Consumer<Bytes>> leader,
-            Consumer<Consumer<Bytes>> figures) {
+            Consumer<Consumer<Bytes>> figures, Runnable trials) {
         this.leader = leader;
         this.figures = figures;
+        this.trials = trials;
         steps = new PeerSteps(node, clock);
         group = GroupInternals.of(node);
     }
@@ -35,6 +41,10 @@ public final class ServerQuestionHandler implements Answerer {
                 case ServerQuestion.Figures _ -> figures.accept(reply);
                 case ServerQuestion.TraceSteps asked -> reply.accept(steps.answer(from, asked));
                 case ServerQuestion.ElectionSteps _ -> answerElectionSteps(reply);
+                case ServerQuestion.TryConnections _ -> {
+                    trials.run();
+                    reply.accept(Bytes.EMPTY);
+                }
             }
         });
     }

@@ -32,7 +32,8 @@ class ServingMemberTest {
     private final VirtualPair pair = new VirtualPair();
     private final MvccStore store = MvccStore.open(new MemoryBackend());
     private final AuthStore auth = new AuthStore();
-    private final LazyMember lazy = new LazyMember(pair.follower().node(), pair.follower().loop());
+    private final LazyMember lazy = new LazyMember(pair.follower().node(), pair.follower().loop(),
+            pair.follower()::nanos);
     private final ServingMember member = new ServingMember(pair.follower(), new Restrictions(),
             auth, lazy);
 

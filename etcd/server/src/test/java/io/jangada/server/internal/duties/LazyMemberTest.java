@@ -22,11 +22,12 @@ class LazyMemberTest {
     private static final Duration PAUSE = Duration.ofMillis(2);
 
     private final VirtualPair pair = new VirtualPair();
-    private final LazyMember lazy = new LazyMember(pair.follower().node(), pair.follower().loop());
+    private final LazyMember lazy = new LazyMember(pair.follower().node(), pair.follower().loop(),
+            pair.follower()::nanos);
     private boolean isWatched;
 
     LazyMemberTest() throws Exception {
-        var _ = new LazyMember(pair.leader().node(), pair.leader().loop()); // Names the commands that may wait.
+        var _ = new LazyMember(pair.leader().node(), pair.leader().loop(), pair.leader()::nanos); // Names the commands that may wait.
         lazy.start(() -> isWatched);
     }
 

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.server.internal.health.Checkup.Reader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a member judges, in virtual time. The test is the background thread. */
@@ -26,12 +29,28 @@ class CheckupTest {
     private final EventLoop loop = loops.loop("server", failure -> {
         throw new AssertionError(failure);
     });
+    private final TestLinks links = new TestLinks();
+    private final PeerTrials trials = new PeerTrials(loop, loops.clock(), links);
+    private long applied;
     private final Checkup checkup = new Checkup(loop, loops.clock(), readings::add,
-            () -> disk.get(), stored -> {
+            () -> disk.get(), () -> applied, stored -> {
                 member.store = stored.store();
+                member.peers = List.of(new PeerFacts("m2", "", 0, trials.failure(TestLinks.FIRST)));
                 return member.facts();
-            }, new PeerTrials(loop, List::of, _ -> new CompletableFuture<>()),
-            Report.empty(1));
+            }, trials, Report.empty(1));
+
+    /** Lets time pass with a quick disk and healthy peers, and returns the number of readings. */
+    private int run(Duration span) {
+        int count = 0;
+        for (long tick = 0; tick < span.dividedBy(History.TICK); tick++) {
+            loops.runFor(History.TICK);
+            for (; !readings.isEmpty(); count++) {
+                readings.removeFirst().run();
+            }
+            links.begun.forEach(trial -> trial.complete(Optional.empty()));
+        }
+        return count;
+    }
 
     private Report readAtOnce() {
         CompletableFuture<Report> report = checkup.fresh();
@@ -43,6 +62,7 @@ class CheckupTest {
     }
 
     private void fillQuota() {
+        applied++;
         disk = () -> new Stored(new StoreFacts(1, 1, List.of(), Map.of()), StandbyFacts.NONE, false,
                 List.of(),
                 List.of(), List.of(), MissingFounders.NONE);
@@ -68,7 +88,57 @@ class CheckupTest {
         readings.removeFirst().run();
         loops.runFor(Duration.ZERO);
 
-        assertThat(checkup.latest().level(Check.SPACE)).isPresent();
+        assertThat(checkup.latest(Reader.METRICS).level(Check.SPACE)).isPresent();
+    }
+
+    @Test
+    void idleMemberReadsEveryFiveSecondsButObservesEverySecond() {
+        checkup.tick(0, () -> {});
+        assertThat(run(Duration.ofSeconds(20))).isEqualTo(5);
+
+        member.pause = Duration.ofSeconds(1);
+        assertThat(run(Duration.ofSeconds(1))).isZero();
+
+        assertThat(checkup.latest(Reader.METRICS).level(Check.PAUSES)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONSOLE, 12", "METRICS, 2"})
+    void readerKeepsTheReadingAndTheTrialsRecent(Reader reader, int trialCount) {
+        checkup.tick(0, () -> {});
+        run(Duration.ofSeconds(1));
+
+        for (int second = 0; second < 120; second++) {
+            var _ = checkup.latest(reader);
+            assertThat(run(Duration.ofSeconds(1))).isOne();
+        }
+
+        assertThat(links.begun).hasSize(trialCount);
+    }
+
+    @Test
+    void freshReportWaitsForNewTrialsIfTheLastAreOld() {
+        loops.runFor(Duration.ofSeconds(10));
+        CompletableFuture<Report> report = checkup.fresh();
+        loops.runFor(Duration.ofMillis(1));
+        readings.removeFirst().run();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            links.end("refused");
+            loops.runFor(Duration.ofMillis(1));
+        }
+
+        assertThat(report).isCompletedWithValueMatching(one -> one.level(Check.PEERS).isPresent());
+    }
+
+    @Test
+    void hangingPeerAndDiskTogetherDelayAReportOnlyOnce() {
+        loops.runFor(Duration.ofSeconds(10));
+        CompletableFuture<Report> report = checkup.fresh();
+
+        loops.runFor(Checkup.PATIENCE.plusMillis(1));
+
+        assertThat(report).isDone();
     }
 
     @Test
@@ -101,7 +171,7 @@ class CheckupTest {
 
         member.pause = Duration.ofSeconds(1);
         loops.runFor(Duration.ofSeconds(1));
-        assertThat(checkup.latest().level(Check.PAUSES)).isPresent();
+        assertThat(checkup.latest(Reader.METRICS).level(Check.PAUSES)).isPresent();
         loops.runFor(Duration.ofMinutes(1));
         assertThat(readings).hasSize(1);
     }

@@ -1,42 +1,71 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.health;
 
+import static io.jangada.server.internal.health.TestLinks.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raftnode.VirtualEventLoops;
 import io.jangada.server.internal.health.PeerTrials.Link;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** When a member tries new connections, in virtual time. The test is the network. */
 class PeerTrialsTest {
-    private static final Link FIRST = new Link(2, 1);
-
     private final VirtualEventLoops loops = new VirtualEventLoops();
-    private final List<CompletableFuture<Optional<String>>> begun = new ArrayList<>();
-    private List<Link> links = List.of(FIRST);
+    private final TestLinks links = new TestLinks();
     private final PeerTrials trials = new PeerTrials(loops.loop("server", failure -> {
         throw new AssertionError(failure);
-    }), () -> links, _ -> {
-        begun.add(new CompletableFuture<>());
-        return begun.getLast();
-    });
+    }), loops.clock(), links);
+
+    @Test
+    void unchangedMemberTriesEveryFiveMinutes() {
+        run(Duration.ofSeconds(299));
+        assertThat(links.begun).isEmpty();
+
+        run(Duration.ofSeconds(1));
+        end("");
+        run(Duration.ofSeconds(299));
+        assertThat(links.begun).hasSize(1);
+        assertThat(links.asked).isEmpty();
+    }
+
+    @Test
+    void changedSetupIsTriedOnceInBothDirections() {
+        links.setup = "second files";
+        run(Duration.ofSeconds(1));
+        end("");
+        run(Duration.ofMinutes(1));
+
+        assertThat(links.begun).hasSize(1);
+        assertThat(links.asked).containsExactly(FIRST.peer());
+    }
+
+    @Test
+    void trialFromBeforeAChangeIsRepeated() {
+        var _ = trials.nextRound();
+        links.setup = "second files";
+        run(Duration.ofSeconds(2));
+
+        end("");
+        end("revoked");
+        end("revoked");
+
+        assertThat(trials.failure(FIRST)).isEqualTo("revoked");
+    }
 
     @Test
     void secondFailureCountsUntilATrialPasses() {
-        trials.repeat();
-        loops.runFor(PeerTrials.INTERVAL.plusMillis(1));
+        run(PeerTrials.INTERVAL);
         end("revoked");
         assertThat(trials.failure(FIRST)).isEmpty();
         end("revoked");
         assertThat(trials.failure(FIRST)).isEqualTo("revoked");
 
-        loops.runFor(PeerTrials.INTERVAL);
+        run(Duration.ofSeconds(10));
         end("");
+
         assertThat(trials.failure(FIRST)).isEmpty();
     }
 
@@ -44,11 +73,11 @@ class PeerTrialsTest {
     void restartOfThePeerLeavesNoFailure() {
         CompletableFuture<Void> round = trials.nextRound();
         end("refused");
-        links = List.of(new Link(2, 2));
+        links.open = List.of(new Link(2, 2));
         end("refused");
 
         assertThat(round).isDone();
-        assertThat(trials.failure(FIRST) + trials.failure(links.get(0))).isEmpty();
+        assertThat(trials.failure(FIRST) + trials.failure(links.open.getFirst())).isEmpty();
     }
 
     @Test
@@ -56,10 +85,10 @@ class PeerTrialsTest {
         var _ = trials.nextRound();
         end("");
         assertThat(trials.nextRound()).isSameAs(trials.nextRound()).isNotDone();
-        assertThat(begun).hasSize(1);
+        assertThat(links.begun).hasSize(1);
 
         loops.runFor(PeerTrials.PAUSE);
-        assertThat(begun).hasSize(2);
+        assertThat(links.begun).hasSize(2);
     }
 
     @Test
@@ -69,11 +98,18 @@ class PeerTrialsTest {
 
         assertThat(round).isDone();
         assertThat(trials.nextRound()).isDone();
-        assertThat(begun).hasSize(1);
+        assertThat(links.begun).hasSize(1);
+    }
+
+    private void run(Duration span) {
+        for (long second = 0; second < span.toSeconds(); second++) {
+            loops.runFor(Duration.ofSeconds(1));
+            trials.check();
+        }
     }
 
     private void end(String failure) {
-        begun.getLast().complete(Optional.of(failure).filter(text -> !text.isEmpty()));
+        links.end(failure);
         loops.runFor(Duration.ofMillis(1));
     }
 }

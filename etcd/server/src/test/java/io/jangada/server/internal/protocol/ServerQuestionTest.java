@@ -13,14 +13,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The questions for traces and the console; {@code LeaderQuestionTest} has those for the leader. The jar of release 0.2.0 has encoded
+ * The questions for traces, the console and test connections; {@code LeaderQuestionTest} has those for the leader. The jar of release 0.2.0 has encoded
  * the bytes of the kinds that it knows, and release 0.3.0 has the others.
  */
 class ServerQuestionTest {
     private static final Map<String, ServerQuestion> QUESTIONS = Map.of(
             "400100000000000000050000000000000006", new ServerQuestion.TraceSteps(true, 5, 6),
             "43", new ServerQuestion.Figures(),
-            "45", new ServerQuestion.ElectionSteps());
+            "45", new ServerQuestion.ElectionSteps(),
+            "46", new ServerQuestion.TryConnections());
     private static final TraceStep FORCED = new TraceStep(TraceStep.Kind.FORCED, 1, 2, "wal", 3);
     private static final TraceStep KNOWN = new TraceStep(TraceStep.Kind.READ_INDEX_KNOWN, 4, 5, "",
             6);
