@@ -61,7 +61,7 @@ class OneInboxTest {
                 && access.getTargetOwner().isAssignableTo(EventLoop.class))))
                 .containsExactly("Inbox", "LateProposals", "LeaderBalancer", "LeaderDrain",
                         "MemberFile",
-                        "PartialSnapshot", "SnapshotSlots", "Watchdog");
+                        "PartialSnapshot", "SnapshotSlots");
     }
 
     private static Stream<JavaAccess<?>> accesses() {

@@ -10,6 +10,7 @@ import io.jangada.raftnode.loops.ApplyPool;
 import io.jangada.raftnode.loops.ApplyWaits;
 import io.jangada.raftnode.loops.ProgressMeter;
 import io.jangada.raftnode.loops.RunningClock;
+import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.peers.Peers;
 import io.jangada.raftnode.protocol.internal.GroupSet;
 import io.jangada.raftnode.protocol.internal.Stalls;
@@ -33,17 +34,16 @@ import java.util.function.Supplier;
  * disk has the same time limits. It also sets the pace of the {@link SaveWatch} and the {@link RunningClock}.
  * Belongs to the node loop.
  */
-public record Watchdog(EventLoop nodeLoop, RunningClock clock, SaveWatch saves, ProgressMeter disk,
-        ApplyPool apply,
-        Peers peers,
-        Introductions introductions, Groups<Watched> groups) {
+public record Watchdog(EventLoop nodeLoop, TickQueue timers, RunningClock clock, SaveWatch saves,
+        ProgressMeter disk, ApplyPool apply, Peers peers, Introductions introductions,
+        Groups<Watched> groups) {
 
     /** The parts of a group that the checks concern. */
     public record Watched(Group group, Inbox inbox, ApplyLoop applyLoop, HandOver handOver) {}
 
     /** Checks until the loop closes. */
     public void watch() {
-        nodeLoop.schedule(this::check, ApplyHealth.CHECK_INTERVAL.toNanos());
+        timers.scheduleCheck(this::check, ApplyHealth.CHECK_INTERVAL.toNanos());
     }
 
     private void check() {

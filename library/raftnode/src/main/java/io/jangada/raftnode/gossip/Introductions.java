@@ -4,6 +4,7 @@ package io.jangada.raftnode.gossip;
 import io.jangada.network.HostPort;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.Member;
+import io.jangada.raftnode.loops.TickQueue;
 import io.jangada.raftnode.peers.PeerClocks;
 import io.jangada.raftnode.peers.PeerHealth;
 import io.jangada.raftnode.peers.PeerVersions;
@@ -57,6 +58,7 @@ public final class Introductions {
 
     private final Peers peers;
     private final EventLoop nodeLoop;
+    private final TickQueue timers;
     private final Consumer<Throwable> failed;
     private final Groups<ReportedGroup> groups;
     private final LossDetection losses;
@@ -81,7 +83,8 @@ public final class Introductions {
      * @param failed stops the host; called if another process runs as this member
      */
     public Introductions(Peers peers, Groups<ReportedGroup> groups, LossDetection losses,
-            PromiseLedger ledger, PeerRemovals removals, EventLoop nodeLoop, PeerClocks clocks,
+            PromiseLedger ledger, PeerRemovals removals, EventLoop nodeLoop, TickQueue timers,
+            PeerClocks clocks,
             PeerVersions versions, Consumer<Throwable> failed) {
         this.peers = peers;
         this.groups = groups;
@@ -89,6 +92,7 @@ public final class Introductions {
         this.ledger = ledger;
         this.removals = removals;
         this.nodeLoop = nodeLoop;
+        this.timers = timers;
         this.failed = failed;
         this.versions = versions;
         this.clocks = clocks;
@@ -97,7 +101,7 @@ public final class Introductions {
 
     /** Starts the ticks. Any thread. */
     public void start() {
-        nodeLoop.schedule(this::tick, TICK_NANOS);
+        timers.scheduleCheck(this::tick, TICK_NANOS);
     }
 
     /** Reports a group that is starting to its members, before it can acknowledge anything to them. For the thread that starts it. */
@@ -166,7 +170,7 @@ public final class Introductions {
             }
         }
         losses.maybeSave(ticks);
-        nodeLoop.schedule(this::tick, TICK_NANOS);
+        timers.scheduleCheck(this::tick, TICK_NANOS);
     }
 
     /**

@@ -44,6 +44,7 @@ record HostRepair(MemberFile memberFile, ValidGenerations generations, RecoveryN
                 new RecoveryNotices(generations, peers.known(), memberFile.saved().run()), volumes,
                 scope, ledger, detection,
                 new Introductions(peers.known(), reported, detection, ledger,
-                        removals, loops.node(), peers.clocks(), peers.versions(), failed));
+                        removals, loops.node(), loops.ticks(), peers.clocks(), peers.versions(),
+                        failed));
     }
 }

@@ -158,8 +158,8 @@ public final class OpenHost {
                 peers.known(), peers.heartbeats(), repair.introductions(), peers.questions(),
                 peers.balancer(), peers.unknownGroups(), newGroups, repair.recoveries()));
         repair.introductions().start();
-        new SlowDisk(disk.writer()::forcingNanos, this::diskSlow).watch(loops.node());
-        new Watchdog(loops.node(), loops.runningClock(), disk.snapshots().watch(),
+        new SlowDisk(disk.writer()::forcingNanos, this::diskSlow).watch(loops.ticks());
+        new Watchdog(loops.node(), loops.ticks(), loops.runningClock(), disk.snapshots().watch(),
                 disk.writer().stalls(), loops.apply(),
                 peers.known(), repair.introductions(), groups.view(RunningNode::watched)).watch();
     }

@@ -5,6 +5,7 @@ import io.jangada.raftnode.Clock;
 import io.jangada.raftnode.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 
 /**
@@ -19,11 +20,18 @@ public final class TickQueue implements Executor {
     /** A batch that the collector or the system has interrupted must not cause a long pause. */
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
+    /** The distance between the moments for checks: the default tick. */
+    private static final long CHECK_STEP_NANOS = Duration.ofMillis(100).toNanos();
+    /** A check this close to such a moment counts as on time, because a loop's timers may round. */
+    private static final long ROUNDING_NANOS = 1_000;
+
     private final EventLoop loop;
     private final Clock clock;
     private final long phaseNanos;
     private final ArrayDeque<Runnable> due = new ArrayDeque<>();
     private boolean isScheduled;
+    /** When the host's first group began to tick. The node loop writes it once, and any thread reads it. */
+    private volatile OptionalLong firstStartNanos = OptionalLong.empty();
 
     /**
      * @param phaseNanos shifts the grid of ticks. Hosts that share a clock would otherwise campaign at the same instant, and split their
@@ -40,6 +48,26 @@ public final class TickQueue implements Executor {
      */
     public long nanosToGrid(long nowNanos, long tickNanos) {
         return tickNanos - Math.floorMod(nowNanos + phaseNanos, tickNanos);
+    }
+
+    /** Records that a group begins to tick. */
+    public void started(long nowNanos) {
+        if (firstStartNanos.isEmpty()) {
+            firstStartNanos = OptionalLong.of(nowNanos);
+        }
+    }
+
+    /**
+     * Runs one of the host's periodic checks together with a tick of its first group, so that an idle loop wakes once for all. The check
+     * runs up to 100 ms before {@code delayNanosMax}, and never later. Any thread.
+     */
+    public void scheduleCheck(Runnable check, long delayNanosMax) {
+        long dueNanos = clock.nanos() + delayNanosMax;
+        long earlyNanos = Math.floorMod(
+                dueNanos - firstStartNanos.orElse(dueNanos) + ROUNDING_NANOS,
+                CHECK_STEP_NANOS) - ROUNDING_NANOS;
+        boolean meetsTick = earlyNanos > 0 && earlyNanos < delayNanosMax;
+        loop.schedule(check, meetsTick ? delayNanosMax - earlyNanos : delayNanosMax);
     }
 
     @Override

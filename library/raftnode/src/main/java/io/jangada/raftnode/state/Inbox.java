@@ -143,7 +143,9 @@ public final class Inbox {
 
     /** Begins to tick. Only for the node loop. */
     public void start() {
-        tickAfter(tickNanos(), group.nanos());
+        long nowNanos = group.nanos();
+        ticks.started(nowNanos);
+        tickAfter(tickNanos(), nowNanos);
     }
 
     private void wake() {
@@ -164,10 +166,10 @@ public final class Inbox {
         if (parts.get().tick()) {
             group.asleep(true);
         } else if (!group.isStopped()) {
-            /* After a pause (a stopped process, a suspended machine), the clock continues from now and skips the missed ticks. If they all
+            /* After a pause (a stopped process, a suspended machine), the group skips the missed ticks, and keeps its rhythm. If they all
              * came at once, this member would campaign before it could hear its leader. */
             long nowNanos = group.nanos();
-            tickAfter(Math.max(0, nextTickNanos + tickNanos() - nowNanos), nowNanos);
+            tickAfter(tickNanos() - (nowNanos - nextTickNanos) % tickNanos(), nowNanos);
         }
     }
 

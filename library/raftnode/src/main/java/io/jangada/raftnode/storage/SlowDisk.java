@@ -1,7 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.raftnode.storage;
 
-import io.jangada.raftnode.EventLoop;
+import io.jangada.raftnode.loops.TickQueue;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -34,13 +34,13 @@ public final class SlowDisk {
         this.slow = slow;
     }
 
-    /** Checks the disk until {@code nodeLoop} closes. Any thread. */
-    public void watch(EventLoop nodeLoop) {
-        checkLater(nodeLoop, SLOW_NANOS);
+    /** Checks the disk until the node loop closes. Any thread. */
+    public void watch(TickQueue timers) {
+        checkLater(timers, SLOW_NANOS);
     }
 
-    private void checkLater(EventLoop nodeLoop, long delayNanos) {
-        nodeLoop.schedule(() -> checkLater(nodeLoop, check()), delayNanos);
+    private void checkLater(TickQueue timers, long delayNanos) {
+        timers.scheduleCheck(() -> checkLater(timers, check()), delayNanos);
     }
 
     /** Checks the current force, and returns the nanoseconds until the next check. No force can become slow sooner. */
