@@ -162,8 +162,8 @@ class GroupTimeTest {
     @Test
     void timerThatATimerSetsGetsNoTimeFromBeforeItsEntry() throws IOException {
         Reminders program = new Reminders(MEMORY).start();
-        program.call(1, "set again 1000");
-        program.runFor(950);
+        program.call(1, "set again 500");
+        program.runFor(450);
         program.cluster.stalls.stallApplies(1, true);
         program.runFor(450);
         program.cluster.stalls.stallApplies(1, false);
