@@ -82,7 +82,8 @@ public final class BoltWriter {
     }
 
     private static ByteBuffer copy(ByteBuffer from) {
-        return ByteBuffer.allocate(from.remaining()).put(from.duplicate()).flip();
+        return ByteBuffer.allocate(from.remaining()).put(0, from, from.position(),
+                from.remaining());
     }
 
     private static void check(ByteBuffer next, @Nullable ByteBuffer before) {

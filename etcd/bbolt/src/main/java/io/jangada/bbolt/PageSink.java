@@ -12,18 +12,19 @@ final class PageSink {
 
     private final SeekableByteChannel file;
     private final ByteBuffer buffer = Format.allocate(BUFFER_BYTES);
-    private long nextPage;
+    private final ByteBuffer zeros = Format.allocate(PAGE_BYTES);
+    private long position;
 
     /** Writes pages from {@code firstPage} on. */
     PageSink(SeekableByteChannel file, long firstPage) throws IOException {
         this.file = file;
-        this.nextPage = firstPage;
-        file.position(firstPage * PAGE_BYTES);
+        this.position = firstPage * PAGE_BYTES;
+        file.position(position);
     }
 
-    /** The page where the next {@link #write} begins. */
+    /** The page that follows the last {@link #endPage}. */
     long nextPage() {
-        return nextPage;
+        return position / PAGE_BYTES;
     }
 
     /** The number of pages for {@code bytes}. */
@@ -31,22 +32,20 @@ final class PageSink {
         return -Math.floorDiv(-bytes, PAGE_BYTES); // Rounds up.
     }
 
-    /** Writes {@code run} and pads the last page with zeros. Returns the first page. */
-    long write(ByteBuffer run) throws IOException {
-        long page = nextPage;
-        nextPage += pages(run.remaining());
-        int padding = Math.floorMod(-run.remaining(), PAGE_BYTES);
-        while (run.hasRemaining()) {
+    /** Appends the remaining bytes of {@code bytes}, and leaves its position unchanged. */
+    void write(ByteBuffer bytes) throws IOException {
+        for (int at = bytes.position(); at < bytes.limit();) {
             room();
-            int part = Math.min(run.remaining(), buffer.remaining());
-            buffer.put(run.slice(run.position(), part));
-            run.position(run.position() + part);
+            int part = Math.min(bytes.limit() - at, buffer.remaining());
+            buffer.put(buffer.position(), bytes, at, part).position(buffer.position() + part);
+            at += part;
         }
-        for (int i = 0; i < padding; i++) {
-            room();
-            buffer.put((byte) 0);
-        }
-        return page;
+        position += bytes.remaining();
+    }
+
+    /** Fills the rest of the last page with zeros. */
+    void endPage() throws IOException {
+        write(zeros.limit(Math.floorMod(-position, PAGE_BYTES)));
     }
 
     private void room() throws IOException {

@@ -109,28 +109,31 @@ final class Tree {
         for (Element element : level.elements) {
             bytes += element.bytes(level.isLeaf);
         }
-        ByteBuffer run = Format.allocate(bytes);
-        run.putLong(pages.nextPage()).putShort((short) (level.isLeaf ? Format.LEAF : Format.BRANCH))
+        long page = pages.nextPage();
+        int content = Format.PAGE_HEADER_BYTES + level.elements.size() * Format.ELEMENT_BYTES;
+        ByteBuffer head = Format.allocate(content);
+        head.putLong(page).putShort((short) (level.isLeaf ? Format.LEAF : Format.BRANCH))
                 .putShort((short) level.elements.size()).putInt(PageSink.pages(bytes) - 1);
-        int content = run.position() + level.elements.size() * Format.ELEMENT_BYTES;
         for (Element element : level.elements) {
-            int position = content - run.position();
+            int position = content - head.position();
             if (level.isLeaf) {
-                run.putInt(element.flags).putInt(position).putInt(element.key.remaining())
+                head.putInt(element.flags).putInt(position).putInt(element.key.remaining())
                         .putInt(element.value.remaining());
             } else {
-                run.putInt(position).putInt(element.key.remaining()).putLong(element.child);
+                head.putInt(position).putInt(element.key.remaining()).putLong(element.child);
             }
             content += element.bytes(level.isLeaf) - Format.ELEMENT_BYTES;
         }
+        pages.write(head.flip());
         for (Element element : level.elements) {
-            run.put(element.key.duplicate());
+            pages.write(element.key);
             if (level.isLeaf) {
-                run.put(element.value.duplicate());
+                pages.write(element.value);
             }
         }
+        pages.endPage();
         level.elements.clear();
         level.bytes = Format.PAGE_HEADER_BYTES;
-        return pages.write(run.flip());
+        return page;
     }
 }
