@@ -102,23 +102,6 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return Present.of(rows.key(), Version.decode(rows.row()), reader);
     }
 
-    /**
-     * The first existing keys in [from, to), in ascending order, until their encodings reach
-     * {@code bytesMax}. Large values may be left out unless {@code wanted}.
-     */
-    List<Present> present(ByteString from, ByteString to, boolean wanted, long bytesMax) {
-        List<Present> found = new ArrayList<>();
-        long bytes = 0;
-        try (PresentRows rows = new PresentRows(this, from, to)) {
-            for (; rows.isValid() && bytes < bytesMax; rows.next()) {
-                Present here = wanted ? present(rows).whole(reader) : present(rows);
-                found.add(here);
-                bytes += here.keyValue().encodedBytes();
-            }
-        }
-        return found;
-    }
-
     /** The key-value of {@code key} at {@code atRevision}, which must be readable. */
     Optional<KeyValue> at(ByteString key, long atRevision) {
         return presentAt(key, atRevision).map(found -> found.whole(reader).keyValue());

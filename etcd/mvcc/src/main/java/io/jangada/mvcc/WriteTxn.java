@@ -28,9 +28,6 @@ public final class WriteTxn {
      * revoking a lease with many keys could exhaust the heap.
      */
     static final long EVENT_BYTES_MAX = 16 << 20;
-    /** The amount of data that one step of a deletion reads. */
-    private static final long DELETED_BYTES = 1 << 20;
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final ApplyBatch batch;
     private final Batch changes = new Batch();
@@ -164,8 +161,8 @@ public final class WriteTxn {
     }
 
     /**
-     * Deletes the keys in {@code range}. Works in steps, so the values need not all fit into
-     * memory.
+     * Deletes the keys in {@code range}. Reads one key at a time, so the values need not all fit
+     * into memory.
      *
      * @param content the part of the key-values that {@code before} needs; if it needs no
      *     values, it may still get some
@@ -183,21 +180,15 @@ public final class WriteTxn {
             });
             return;
         }
-        // Collect the deletions in their own batch, so that each step's read need not sort the
-        // deletions before it.
-        Batch deletions = new Batch();
-        ByteString from = range.key();
-        List<Present> found;
-        do {
-            found = reads().present(from, range.end(), wantsValues(content), DELETED_BYTES);
-            for (Present present : found) {
+        Batch deletions = new Batch(); // The cursor reads the changes, so they must not grow yet.
+        try (PresentRows rows = new PresentRows(reads(), range)) {
+            for (; rows.isValid(); rows.next()) {
+                Present found = Present.of(rows.key(), Version.decode(rows.row()), reader);
+                Present present = wantsValues(content) ? found.whole(reader) : found;
                 before.accept(present.keyValue());
                 delete(present, deletions);
             }
-            if (!found.isEmpty()) {
-                from = found.getLast().keyValue().key().concat(ZERO);
-            }
-        } while (!found.isEmpty());
+        }
         changes.add(deletions);
     }
 
@@ -284,7 +275,7 @@ public final class WriteTxn {
      */
     public boolean revokeLease(long id, Predicate<ByteString> mayDelete) {
         requireLease(id);
-        Batch deletions = new Batch(); // A separate batch avoids sorting, as in deleteRange.
+        Batch deletions = new Batch(); // In their own batch, the deletions need no sorting for each read.
         boolean ends = true;
         for (ByteString key : reads().leaseKeysByPage(id)) {
             if (!mayDelete.test(key)) {
