@@ -161,7 +161,7 @@ final class Compactor {
         freedBytes = 0;
         lookedUpBytes = 0;
         long spanEnd = 0;
-        try (Cursor changes = reads.reader().cursor(Table.HISTORY, position,
+        try (Cursor changes = reads.reader().scan(Table.HISTORY, position,
                 Rows.historyFrom(target + 1))) {
             for (int walked = 0; changes.isValid(); changes.next(), walked++) {
                 Link link = Version.link(changes.valueHead(Version.HEAD_BYTES_MAX));

@@ -211,7 +211,7 @@ public final class ReadView implements AutoCloseable {
      */
     public void history(HistoryVisitor visitor) throws IOException {
         BumpRow bump = new BumpRow(published.snapshot(), Long.MAX_VALUE);
-        try (Cursor rows = published.snapshot().cursor(Table.HISTORY, ByteString.EMPTY,
+        try (Cursor rows = published.snapshot().scan(Table.HISTORY, ByteString.EMPTY,
                 ByteString.EMPTY)) {
             for (; rows.isValid(); rows.next()) {
                 Version version = Version.decode(rows.value());

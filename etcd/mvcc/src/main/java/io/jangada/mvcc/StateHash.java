@@ -18,7 +18,7 @@ final class StateHash {
     /** The hash of the history in the upper 32 bits, and the hash of the rest in the lower 32. */
     static long of(Reads reads) {
         Checksum crc = new Checksum();
-        try (Cursor rows = reads.reader().cursor(Table.CURRENT, ByteString.EMPTY,
+        try (Cursor rows = reads.reader().scan(Table.CURRENT, ByteString.EMPTY,
                 ByteString.EMPTY)) {
             for (; rows.isValid(); rows.next()) {
                 ByteString row = rows.value();

@@ -44,7 +44,7 @@ final class StateStream {
         DataOutputStream rows = new DataOutputStream(chunk);
         long count = 0;
         for (Table table : Table.ALL) {
-            try (Cursor cursor = state.cursor(table, ByteString.EMPTY, ByteString.EMPTY)) {
+            try (Cursor cursor = state.scan(table, ByteString.EMPTY, ByteString.EMPTY)) {
                 for (; cursor.isValid(); cursor.next()) {
                     writeRow(rows, table, cursor.key(), cursor.value());
                     count++;

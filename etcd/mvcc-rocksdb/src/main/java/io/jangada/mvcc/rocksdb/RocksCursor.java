@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.jangada.mvcc.backend.ByteOrder;
 import io.jangada.mvcc.backend.Cursor;
-import io.jangada.mvcc.backend.Table;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -13,11 +12,11 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 
 /** A cursor over a column family. Belongs to one thread. */
 final class RocksCursor implements Cursor {
     private static final byte[] NOTHING = {};
+    static final int LENT_BYTES = 8 << 10;
 
     private final RocksBackend backend;
     private final ByteString from;
@@ -28,17 +27,18 @@ final class RocksCursor implements Cursor {
     private @Nullable ByteString key;
     /** The buffer for the first bytes of values. */
     private byte[] head = NOTHING;
+    /** The buffer for borrowed values. A longer value gets its own array. */
+    private byte[] lent = NOTHING;
     /** The length of the current value; -1 until its head is requested. */
     private int valueBytes = -1;
     private boolean valid;
 
+    /** The cursor closes {@code readOptions}. */
     RocksCursor(RocksBackend backend, RocksDB database, ColumnFamilyHandle family,
-            Snapshot snapshot, ByteString from, ByteString to) {
+            ReadOptions readOptions, ByteString from, ByteString to) {
         this.backend = backend;
         this.from = from;
-        // Compactions, hashes and watches read the history once. Caching it would waste the cache.
-        this.readOptions = new ReadOptions().setSnapshot(snapshot)
-                .setFillCache(family.getID() != backend.family(Table.HISTORY).getID());
+        this.readOptions = readOptions;
         if (to.isEmpty()) {
             this.upperBound = null;
         } else {
@@ -94,6 +94,15 @@ final class RocksCursor implements Cursor {
     @Override
     public ByteString value() {
         return UnsafeByteOperations.unsafeWrap(iterator.value());
+    }
+
+    @Override
+    public ByteString borrowedValue() {
+        if (lent.length == 0) {
+            lent = new byte[LENT_BYTES];
+        }
+        int bytes = iterator.value(lent);
+        return bytes > lent.length ? value() : UnsafeByteOperations.unsafeWrap(lent, 0, bytes);
     }
 
     @Override

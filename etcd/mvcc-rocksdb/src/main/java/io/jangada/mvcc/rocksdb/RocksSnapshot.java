@@ -24,6 +24,11 @@ import org.rocksdb.Status.Code;
 final class RocksSnapshot implements BackendSnapshot {
     /** RocksDB holds the blocks of all these keys at once. */
     private static final int MULTI_GET_KEYS_MAX = 128;
+    /**
+     * Without this, RocksDB makes a system call for each block of 4 KiB. A scan has such a buffer for each file of the first level, and for
+     * each other level.
+     */
+    private static final long READAHEAD_BYTES = 64 << 10;
 
     private final RocksBackend backend;
     private final RocksDB database;
@@ -104,7 +109,19 @@ final class RocksSnapshot implements BackendSnapshot {
 
     @Override
     public Cursor cursor(Table table, ByteString from, ByteString to) {
-        return new RocksCursor(backend, database, backend.family(table), snapshot, from, to);
+        return cursor(table, from, to, 0);
+    }
+
+    @Override
+    public Cursor scan(Table table, ByteString from, ByteString to) {
+        return cursor(table, from, to, READAHEAD_BYTES);
+    }
+
+    private Cursor cursor(Table table, ByteString from, ByteString to, long readaheadBytes) {
+        // Compactions, hashes and watches read the history once. Caching it would waste the cache.
+        ReadOptions options = new ReadOptions().setSnapshot(snapshot)
+                .setFillCache(table != Table.HISTORY).setReadaheadSize(readaheadBytes);
+        return new RocksCursor(backend, database, backend.family(table), options, from, to);
     }
 
     @Override

@@ -20,4 +20,9 @@ public interface BackendReader {
      * bound. Close it before this reader.
      */
     Cursor cursor(Table table, ByteString from, ByteString to);
+
+    /** Like {@link #cursor}, for a caller that reads many rows in order. It may read ahead, which makes a short read more expensive. */
+    default Cursor scan(Table table, ByteString from, ByteString to) {
+        return cursor(table, from, to);
+    }
 }

@@ -22,6 +22,11 @@ public interface Cursor extends AutoCloseable {
     /** The value of this row. Only if valid. */
     ByteString value();
 
+    /** Like {@link #value}, but cheaper: the next call of this cursor may overwrite the result's bytes. Only if valid. */
+    default ByteString borrowedValue() {
+        return value();
+    }
+
     /**
      * The first bytes of this row's value, at most {@code bytesMax}. This is cheaper for long
      * values. Only if valid.
