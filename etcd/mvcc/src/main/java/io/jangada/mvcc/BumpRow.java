@@ -25,6 +25,10 @@ final class BumpRow {
         position = state.get(Table.META, NAME).filter(row -> Rows.historyMain(row) <= revision);
     }
 
+    private BumpRow(Optional<ByteString> position) {
+        this.position = position;
+    }
+
     /** Imports the change {@code id}, which has no key-value. A deletion leaves nothing. */
     static void add(ChangeId id, Batch into) {
         if (id.isPut()) {
@@ -39,6 +43,11 @@ final class BumpRow {
             position = Optional.empty();
         }
         return taken;
+    }
+
+    /** Takes the position if it is up to {@code revision}, for a separate pass through that part of the history. */
+    BumpRow takeUpTo(long revision) {
+        return new BumpRow(takeBefore(Rows.historyFrom(revision + 1)));
     }
 
     /** The position, if no call has taken it. */

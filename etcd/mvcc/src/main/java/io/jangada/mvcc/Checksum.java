@@ -18,6 +18,7 @@ final class Checksum {
     /** The parts since the last one that was not read. */
     private final CRC32C recent = new CRC32C();
     private long recentBytes;
+    private long totalBytes;
     private int earlier;
     /** CRC32C would allocate an array for each read-only buffer. */
     private final byte[] buffer = new byte[16 << 10];
@@ -29,6 +30,12 @@ final class Checksum {
             recent.update(buffer, 0, bytes);
         }
         recentBytes += part.size();
+        totalBytes += part.size();
+    }
+
+    /** Adds all parts of {@code later}. */
+    void add(Checksum later) {
+        addUnread((int) later.value(), later.totalBytes);
     }
 
     /** Adds a part of {@code bytes} whose CRC-32C is {@code crc}. */
@@ -36,6 +43,7 @@ final class Checksum {
         earlier = shifted((int) value(), bytes) ^ crc;
         recent.reset();
         recentBytes = 0;
+        totalBytes += bytes;
     }
 
     long value() {

@@ -4,6 +4,7 @@ package io.jangada.mvcc;
 import com.google.protobuf.ByteString;
 import io.jangada.mvcc.backend.Cursor;
 import io.jangada.mvcc.backend.Table;
+import java.util.function.Predicate;
 
 /**
  * The hash by which members compare their histories (etcd: HashKV). As in etcd, it hashes the key-values, without their links.
@@ -36,32 +37,53 @@ final class HistoryHash {
         return of(reads, revision, compactRevision, ReplacedPuts.COUNT_MAX);
     }
 
-    /** Reads the history in order. It looks up keys only if it finds more than {@code replacedCountMax} {@link ReplacedPuts}. */
+    /**
+     * Reads the changes after the compact revision first, because their links tell which older ones count. So one pass is enough. It looks
+     * up keys only if it finds more than {@code replacedCountMax} {@link ReplacedPuts}.
+     */
     static KvHash of(Reads reads, long revision, long compactRevision, int replacedCountMax) {
         BumpRow bump = new BumpRow(reads.reader(), revision);
         long keptAt = revision >= 1
                 && (bump.rest().isPresent() || reads.hasKeys(KeyRange.ALL, revision))
                         ? revision
                         : compactRevision;
-        ReplacedPuts replaced = ReplacedPuts.find(reads, compactRevision, keptAt, replacedCountMax);
+        long compacted = Math.max(0, Math.min(compactRevision, revision));
+        BumpRow compactedBump = bump.takeUpTo(compacted);
+        ReplacedPuts replaced = new ReplacedPuts(compacted, keptAt, replacedCountMax);
+        Checksum recent = checksum(reads, compacted + 1, revision, bump, change -> {
+            replaced.add(change.link());
+            return true;
+        });
+        replaced.finish(reads);
         Checksum crc = new Checksum();
         crc.add(BUCKET);
-        try (Cursor rows = reads.reader().cursor(Table.HISTORY, ByteString.EMPTY,
-                Rows.historyFrom(revision + 1));
-                Lookback lookback = new Lookback(reads.reader(), KeyRange.ALL)) {
+        try (Lookback lookback = new Lookback(reads.reader(), KeyRange.ALL)) {
+            crc.add(checksum(reads, 0, compacted, compactedBump, change -> {
+                ChangeId id = change.link().id();
+                return id.isPut() && !replaced.contains(id)
+                        && (!replaced.mayLack(id) || isNewest(change, keptAt, reads, lookback));
+            }));
+        }
+        crc.add(recent);
+        return new KvHash(crc.value(), compactRevision, revision, reads.revision());
+    }
+
+    private static Checksum checksum(Reads reads, long firstRevision, long lastRevision,
+            BumpRow bump, Predicate<Version> isCovered) {
+        Checksum crc = new Checksum();
+        try (Cursor rows = reads.reader().scan(Table.HISTORY, Rows.historyFrom(firstRevision),
+                Rows.historyFrom(lastRevision + 1))) {
             for (; rows.isValid(); rows.next()) {
-                Version version = Version.decode(rows.value());
-                ChangeId id = version.link().id();
-                if (id.main() > compactRevision || (id.isPut() && !replaced.contains(id)
-                        && (!replaced.mayLack(id) || isNewest(version, keptAt, reads, lookback)))) {
+                Version change = Version.decode(rows.borrowedValue());
+                if (isCovered.test(change)) {
                     bump.takeBefore(rows.key()).ifPresent(crc::add);
                     crc.add(rows.key());
-                    crc.add(version.content());
+                    crc.add(change.content());
                 }
             }
         }
         bump.rest().ifPresent(crc::add);
-        return new KvHash(crc.value(), compactRevision, revision, reads.revision());
+        return crc;
     }
 
     private static boolean isNewest(Version version, long keptAt, Reads reads, Lookback lookback) {

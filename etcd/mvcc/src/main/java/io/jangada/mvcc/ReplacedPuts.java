@@ -6,8 +6,10 @@ import io.jangada.mvcc.backend.Table;
 import java.util.Arrays;
 
 /**
- * The compacted puts that still have a row, although a later change has replaced them. One pass over the recent history finds them: the
- * link of that change names the put, and the {@link Compactor} has deleted all puts that older links name. Belongs to one thread.
+ * The compacted puts that still have a row, although a later change has replaced them. The link of that change names the put, and the
+ * {@link Compactor} has deleted all puts that the links before its last finished compaction name. Belongs to one thread.
+ *
+ * <p>Call {@link #add} for the changes after the compact revision, then {@link #finish}, and then ask about puts.
  */
 final class ReplacedPuts {
     /** A position takes 8 bytes, and several hashes may run at once. */
@@ -15,39 +17,48 @@ final class ReplacedPuts {
             1 << 26);
     private static final int SUB_BITS = 16;
 
-    /** The puts' main and sub revisions, in ascending order. */
+    private final long compactRevision;
+    private final long revision;
+    private final int countMax;
+    /** The puts' main and sub revisions. {@link #finish} sorts them. */
     private long[] positions = new long[64];
     private int count;
-    private boolean isComplete;
+    private boolean isComplete = true;
 
-    private ReplacedPuts() {}
-
-    /** Finds up to {@code countMax} puts up to {@code compactRevision} that a change up to {@code revision} has replaced. */
-    static ReplacedPuts find(Reads state, long compactRevision, long revision, int countMax) {
-        ReplacedPuts puts = new ReplacedPuts();
-        if (compactRevision <= 0) {
-            return puts;
-        }
-        long from = Math.max(0, Math.min(revision, Compactor.finishedRevision(state)));
-        try (Cursor rows = state.reader().cursor(Table.HISTORY, Rows.historyFrom(from),
-                Rows.historyFrom(revision + 1))) {
-            for (; rows.isValid() && puts.count < countMax; rows.next()) {
-                ChangeId previous = Reads.link(rows).previous();
-                if (previous.isPut() && previous.main() <= compactRevision && fits(previous)) {
-                    puts.add(previous, countMax);
-                }
-            }
-            puts.isComplete = !rows.isValid();
-        }
-        Arrays.sort(puts.positions, 0, puts.count);
-        return puts;
+    /** Collects up to {@code countMax} puts up to {@code compactRevision} that a change up to {@code revision} has replaced. */
+    ReplacedPuts(long compactRevision, long revision, int countMax) {
+        this.compactRevision = compactRevision;
+        this.revision = revision;
+        this.countMax = countMax;
     }
 
-    private void add(ChangeId put, int countMax) {
+    /** Adds the put that {@code change} has replaced, if it belongs to this set. */
+    void add(Link change) {
+        ChangeId put = change.previous();
+        if (change.id().main() > revision || !put.isPut() || put.main() > compactRevision
+                || !fits(put)) {
+            return;
+        }
+        if (count == countMax) {
+            isComplete = false;
+            return;
+        }
         if (count == positions.length) {
             positions = Arrays.copyOf(positions, Math.min(countMax, 2 * count));
         }
         positions[count++] = position(put);
+    }
+
+    /** Adds the changes up to the compact revision that the compactor of {@code state} may not have read yet. */
+    void finish(Reads state) {
+        long from = Math.max(0, Math.min(compactRevision, Compactor.finishedRevision(state)));
+        try (Cursor rows = state.reader().scan(Table.HISTORY, Rows.historyFrom(from),
+                Rows.historyFrom(compactRevision + 1))) {
+            for (; rows.isValid() && isComplete; rows.next()) {
+                add(Reads.link(rows));
+            }
+        }
+        Arrays.sort(positions, 0, count);
     }
 
     boolean contains(ChangeId put) {

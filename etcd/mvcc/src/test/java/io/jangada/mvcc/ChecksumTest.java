@@ -27,6 +27,20 @@ final class ChecksumTest {
         }
     }
 
+    @Test
+    void anotherChecksumCountsAsItsParts() {
+        Checksum later = new Checksum();
+        later.addUnread(crc(ByteString.copyFromUtf8("bc")), 2);
+        later.add(ByteString.copyFromUtf8("d"));
+        Checksum all = new Checksum();
+        all.add(ByteString.copyFromUtf8("a"));
+
+        all.add(later);
+        all.add(new Checksum());
+
+        assertThat((int) all.value()).isEqualTo(crc(ByteString.copyFromUtf8("abcd")));
+    }
+
     static int crc(ByteString bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.toByteArray());

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HistoryHashTest {
     private static final String PUT_AT_2 = "0000000000000002" + "5f" + "0000000000000000"
@@ -80,6 +82,43 @@ final class HistoryHashTest {
             copy.finish(5, 5, 5);
         }
         assertThat(hash(5)).isEqualTo(crc(PUT_AT_5));
+    }
+
+    @Test
+    void readsTheChangesAfterACompactionOnce() {
+        CountingBackend backend = new CountingBackend(new MemoryBackend());
+        try (MvccStore counted = MvccStore.open(backend)) {
+            StoreContract.compact(counted, 1);
+            for (int i = 0; i < 100; i++) {
+                StoreContract.put(counted, "a", "1");
+            }
+            backend.changes = 0;
+
+            try (ReadView view = counted.view()) {
+                var _ = view.hashKv(0);
+            }
+
+            assertThat(backend.changes).isEqualTo(100);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 2, 3, 5})
+    void coversTheRowOfABumpOnceOnEitherSideOfTheCompactRevision(long compactRevision)
+            throws IOException {
+        try (HistoryImport copy = store.importHistory()) {
+            copy.change(Rows.history(2, 0, EventType.PUT), putOf("a", 2, "1"));
+            copy.change(Rows.history(3, 0, EventType.PUT), ByteString.EMPTY);
+            copy.change(Rows.history(5, 0, EventType.PUT), putOf("b", 5, "3"));
+            copy.finish(5, compactRevision, compactRevision);
+        }
+        String bumpAt3 = "0000000000000003" + "5f" + "0000000000000000";
+        assertThat(hash(5)).isEqualTo(crc(PUT_AT_2 + bumpAt3 + PUT_AT_5));
+    }
+
+    private static ByteString putOf(String key, long revision, String value) {
+        return new KeyValue(ByteString.copyFromUtf8(key), revision, revision, 1,
+                ByteString.copyFromUtf8(value), 0).encode();
     }
 
     private void fill() {

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** A naive model of the store. It keeps a list of all changes, and replays them for every query. */
 final class Model {
@@ -95,6 +97,33 @@ final class Model {
         byte[] bytes = key.toByteArray();
         return Arrays.compareUnsigned(bytes, range.key().toByteArray()) >= 0
                 && (!isBounded || Arrays.compareUnsigned(bytes, end.toByteArray()) < 0);
+    }
+
+    /** The result of HashKV at {@code asOf}, in one pass over all changes. */
+    long hash(long asOf) {
+        Map<ByteString, KeyValue> kept = at(asOf).isEmpty() ? at(compactRevision) : at(asOf);
+        CRC32C crc = new CRC32C();
+        crc.update(new byte[]{'k', 'e', 'y'});
+        long before = 0;
+        long sub = 0;
+        for (Step step : steps) {
+            KeyValue changed = step.keyValue;
+            long main = changed.modRevision();
+            sub = main == before ? sub + 1 : 0;
+            before = main;
+            if (main > compactRevision ? main <= asOf : isSame(changed, kept.get(changed.key()))) {
+                crc.update(Rows.history(main, sub, step.type).toByteArray());
+                crc.update(
+                        (step.type == EventType.PUT ? changed : KeyValue.deleted(changed.key(), 0))
+                                .encode().toByteArray());
+            }
+        }
+        return crc.getValue();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A transaction may delete a key between two equal puts.
+    private static boolean isSame(KeyValue put, @Nullable KeyValue other) {
+        return put == other;
     }
 
     /** The rows of history that should be left once compaction has finished: revision and type. */

@@ -141,6 +141,9 @@ final class RandomRun {
                 assertThat(view.hashKv(options.revision())).as("seed %d", seed)
                         .isEqualTo(other.hashKv(options.revision()))
                         .isEqualTo(hashByLookUps(options.revision(), i));
+                long hashed = options.revision() == 0 ? model.revision : options.revision();
+                assertThat(view.hashKv(hashed).hash()).as("seed %d", seed)
+                        .isEqualTo(model.hash(hashed));
             }
             checkPages(view);
             assertThat(view.leases()).isEqualTo(List.copyOf(model.leases.values()));
