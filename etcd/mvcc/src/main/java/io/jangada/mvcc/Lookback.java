@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A frequently changed key does not cost more than others. The search starts with the latest
  * change of the key:
  * <ol>
- * <li>If this change is at R or before, it is the result.
+ * <li>If this change is at R or before, it is the result. So is its previous change, if only that is at R or before.
  * <li>Otherwise, the search starts at the key's first milestone after R, or at the latest change if
  * there is none. It follows the links to the first change at R or before. This is the result.
  * <li>There are fewer than {@value Link#MILESTONE_CHANGES} changes between two milestones of a
@@ -48,7 +48,7 @@ final class Lookback implements AutoCloseable {
      * The last change of {@code key} at {@code revision} or before. {@link ChangeId#NONE} or a
      * tombstone means that the key did not exist.
      *
-     * @param latest the latest change of the key
+     * @param latest the latest change of the key, or its first change after {@code revision}
      * @throws CorruptStoreException if history lacks a change that a link names
      */
     ChangeId find(ByteString key, Link latest, long revision) {
@@ -56,8 +56,9 @@ final class Lookback implements AutoCloseable {
             return latest.id();
         }
         Link later = latest.changes() < Link.MILESTONE_CHANGES
-                ? latest
-                : start(key, latest, revision);
+                || latest.previous().main() <= revision
+                        ? latest
+                        : start(key, latest, revision);
         while (later.previous().main() > revision) {
             Link earlier = version(later.previous()).link();
             if (earlier.changes() != later.changes() - 1) {
@@ -70,6 +71,15 @@ final class Lookback implements AutoCloseable {
             later = earlier;
         }
         return later.previous();
+    }
+
+    /** The key as {@code change} has left it. {@code latest} is the key's row in CURRENT. */
+    Optional<Present> present(ByteString key, Version latest, ChangeId change) {
+        if (!change.isPut()) {
+            return Optional.empty();
+        }
+        Version put = change.equals(latest.link().id()) ? latest : version(change);
+        return Optional.of(Present.of(key, put, reader));
     }
 
     private Link start(ByteString key, Link latest, long revision) {

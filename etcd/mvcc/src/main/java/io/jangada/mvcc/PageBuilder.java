@@ -23,8 +23,17 @@ final class PageBuilder {
     }
 
     boolean wantsMore() {
-        return options.content() != Content.COUNT && bytes < bytesMax
-                && (options.limit() <= 0 || found.size() < options.limit());
+        return wantsMoreAfter(0, 0);
+    }
+
+    /** Whether the page would still have room after further keys of this number and size. */
+    boolean wantsMoreAfter(int keyCount, long keyValueBytes) {
+        return options.content() != Content.COUNT && bytes + keyValueBytes < bytesMax
+                && (options.limit() <= 0 || found.size() + keyCount < options.limit());
+    }
+
+    boolean wantsValues() {
+        return options.content() == Content.KEYS_AND_VALUES;
     }
 
     /** Whether the range has more keys than were collected. */
@@ -81,6 +90,6 @@ final class PageBuilder {
     }
 
     private boolean lacksValue(Present one) {
-        return options.content() == Content.KEYS_AND_VALUES && !one.isWhole();
+        return wantsValues() && !one.isWhole();
     }
 }

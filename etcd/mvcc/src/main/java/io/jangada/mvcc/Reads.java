@@ -109,20 +109,11 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
 
     private Optional<Present> presentAt(ByteString key, long atRevision) {
         try (Lookback lookback = new Lookback(reader, KeyRange.single(key))) {
-            return currentRow(key).flatMap(latest -> presentAt(key, latest, atRevision, lookback));
+            return currentRow(key).flatMap(latest -> lookback.present(key, latest,
+                    atRevision == revision
+                            ? latest.link().id()
+                            : lookback.find(key, latest.link(), atRevision)));
         }
-    }
-
-    private Optional<Present> presentAt(ByteString key, Version latest, long atRevision,
-            Lookback lookback) {
-        ChangeId change = atRevision == revision
-                ? latest.link().id()
-                : lookback.find(key, latest.link(), atRevision);
-        if (!change.isPut()) {
-            return Optional.empty();
-        }
-        Version put = change.equals(latest.link().id()) ? latest : lookback.version(change);
-        return Optional.of(Present.of(key, put, reader));
     }
 
     /**
@@ -249,7 +240,7 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         if (at == revision) {
             scanCurrent(range, found);
         } else {
-            scanBack(range, at, found);
+            OlderScan.fill(found, reader, range, at);
         }
     }
 
@@ -260,20 +251,6 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
             }
             if (rows.isValid()) {
                 found.leaveOut();
-            }
-        }
-    }
-
-    private void scanBack(KeyRange range, long at, PageBuilder found) {
-        try (Cursor rows = reader.cursor(Table.CURRENT, range.key(), range.end());
-                Lookback lookback = new Lookback(reader, range)) {
-            for (; rows.isValid() && !found.hasMore(); rows.next()) {
-                if (found.wantsMore()) {
-                    presentAt(rows.key(), Version.decode(rows.value()), at, lookback)
-                            .ifPresent(found::add);
-                } else if (lookback.find(rows.key(), link(rows), at).isPut()) {
-                    found.leaveOut();
-                }
             }
         }
     }
