@@ -98,7 +98,11 @@ final class RangeCache {
             countRead(CachedRange.heapBytes(cached.keyValues()));
             return cached;
         }
-        RangePage page = state.page(range, options, pageBytesMax);
+        PageBuilder found = state.collect(range, options, pageBytesMax);
+        RangePage page = found.page(state.reader());
+        if (found.skipsValues()) {
+            return page;
+        }
         ByteString end = page.hasMore()
                 ? KeyRange.single(page.keyValues().getLast().key()).end()
                 : range.end();

@@ -56,6 +56,29 @@ final class LongValuesTest {
     }
 
     @Test
+    void aFilterReadsOnlyTheValuesThatPassIt() {
+        try (MvccStore cached = MvccStore.open(backend, 1 << 20); ReadView view = filled(cached)) {
+            RangeOptions filter = new RangeOptions(0, 0, Content.KEYS_AND_VALUES,
+                    kv -> kv.key().equals(key(1)));
+
+            RangePage filtered = view.page(KeyRange.ALL, filter, 50_000);
+
+            assertThat(backend.historyGets).isOne();
+            assertThat(filtered.keyValues()).filteredOn(kv -> kv.value().equals(value("a")))
+                    .extracting(KeyValue::key).containsExactly(key(1));
+            RangePage whole = view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000);
+            assertThat(whole.keyValues()).hasSameSizeAs(filtered.keyValues())
+                    .as("the cache has not kept the page without values")
+                    .allMatch(kv -> kv.value().equals(value("a")));
+        }
+    }
+
+    private static ReadView filled(MvccStore empty) {
+        setAll(empty, "a");
+        return empty.view();
+    }
+
+    @Test
     void hashesLookUpNoKeyAndNoValue() {
         setAll(store, "a");
         setAll(store, "b");
