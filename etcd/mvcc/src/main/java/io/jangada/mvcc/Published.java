@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.mvcc;
 
+import io.jangada.mvcc.backend.BackendReader;
 import io.jangada.mvcc.backend.BackendSnapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -35,7 +36,16 @@ final class Published {
 
     /** Reads of the same state that never wait for the disk. */
     Reads readsInMemory() {
-        return new Reads(cache.shared(snapshot.inMemory(), cacheVersion), reads.revision(),
+        return cached(snapshot.inMemory());
+    }
+
+    /** Reads of single keys, which look into the cache first. */
+    Reads readsOfKeys() {
+        return cached(snapshot);
+    }
+
+    private Reads cached(BackendReader rows) {
+        return new Reads(cache.shared(rows, cacheVersion), reads.revision(),
                 reads.compactRevision(), reads.counts());
     }
 

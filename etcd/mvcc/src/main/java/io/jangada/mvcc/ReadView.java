@@ -70,8 +70,11 @@ public final class ReadView implements AutoCloseable {
      * @throws FutureRevisionException if the requested revision does not exist yet
      */
     public RangePage page(KeyRange range, RangeOptions options, long bytesMax) {
-        return isInMemory
-                ? reads.page(range, options, bytesMax)
+        if (isInMemory) {
+            return reads.page(range, options, bytesMax);
+        }
+        return range.isSingle()
+                ? published.readsOfKeys().page(range, options, bytesMax)
                 : published.ranges().page(reads, range, options, bytesMax);
     }
 

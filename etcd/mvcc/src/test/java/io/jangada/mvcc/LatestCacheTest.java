@@ -210,6 +210,25 @@ final class LatestCacheTest {
     }
 
     @Test
+    void aPageOfOneKeyComesFromTheCacheWhileItsViewIsTheLatest() {
+        KeyRange key = KeyRange.single(StoreContract.bytes("a"));
+        CountingBackend backend = new CountingBackend(new MemoryBackend());
+        try (MvccStore store = MvccStore.open(backend)) {
+            StoreContract.put(store, "a", "1");
+            try (ReadView view = store.view()) {
+                backend.gets = 0;
+                RangePage cached = view.page(key, RangeOptions.LATEST, 1);
+                assertThat(backend.gets).isZero();
+
+                StoreContract.put(store, "a", "2");
+                assertThat(view.page(key, RangeOptions.LATEST, 1)).isEqualTo(cached);
+                assertThat(cached.keyValues()).extracting(KeyValue::value)
+                        .containsExactly(StoreContract.bytes("1"));
+            }
+        }
+    }
+
+    @Test
     void aViewAgreesWithItsRevisionWhileTheApplyLoopWrites() {
         ByteString key = StoreContract.bytes("a");
         try (MvccStore store = MvccStore.open(new MemoryBackend(), 1 << 10)) {
