@@ -42,6 +42,7 @@ final class Waiting<R> {
     private @Nullable Predecessors predecessors;
     private boolean canceled;
     private boolean isOutOfTime;
+    private boolean hasWaited;
 
     /**
      * Must be called while the call starts.
@@ -81,6 +82,7 @@ final class Waiting<R> {
             predecessors = new Predecessors(queues, prefix, taken.revision(),
                     () -> confirm(taken));
             predecessors.watchPrevious();
+            hasWaited = true;
             maybeGiveUp();
         }));
     }
@@ -96,10 +98,15 @@ final class Waiting<R> {
         }
     }
 
-    /* While the client waited, its lease or its permission may have ended. */
+    /*
+     * While the client waited, its lease or its permission may have ended. Without a wait, the
+     * store has just applied this call's own write. Its state is then newer than the call's start,
+     * and so a local read is linearizable (etcd: Mutex.Lock).
+     */
     private void confirm(Place taken) {
         var _ = kv
-                .range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true).build())
+                .range(RangeRequest.newBuilder().setKey(taken.key()).setKeysOnly(true)
+                        .setSerializable(!hasWaited).build())
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     Optional<EtcdError> refusal = kv.context().permit().refusalOfWait();
                     if (failure != null) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.jangada.api.election.CampaignRequest;
 import io.jangada.api.election.CampaignResponse;
 import io.jangada.api.election.LeaderRequest;
@@ -31,7 +32,10 @@ import io.jangada.server.internal.apply.ApplyObserver;
 import io.jangada.server.internal.auth.AccessControl;
 import io.jangada.server.internal.auth.AuthStore;
 import io.jangada.server.internal.auth.SimpleTokens;
+import io.jangada.server.internal.call.Permit;
+import io.jangada.server.internal.call.ReadGate;
 import io.jangada.server.internal.call.RequestContext;
+import io.jangada.server.internal.call.Timing;
 import io.jangada.server.internal.cluster.ClusterChanges;
 import io.jangada.server.internal.kv.LongRanges;
 import io.jangada.server.internal.kv.Quota;
@@ -44,6 +48,7 @@ import io.jangada.server.internal.rpc.LeaseService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -130,6 +135,47 @@ class QueuesTest {
                 client);
         run();
         return client;
+    }
+
+    @Test
+    void onlyAClientThatHasWaitedNeedsAReadIndex() {
+        List<Object> linearizableReads = new ArrayList<>();
+        ReadGate gate = read -> {
+            linearizableReads.add(read);
+            return Optional.empty();
+        };
+        List<StreamClient<LockResponse>> clients = List.of(new StreamClient<>(),
+                new StreamClient<>());
+        for (StreamClient<LockResponse> client : clients) {
+            new LockService(queues).lock(client.context().admitted(Permit.NONE, Timing.NONE, gate),
+                    LockRequest.newBuilder().setName(NAME).setLease(lease()).build(), client);
+            run();
+        }
+        LockResponse held = clients.get(0).told().get(0);
+        assertThat(held.getHeader().getRevision()).isEqualTo(2);
+        assertThat(linearizableReads).isEmpty();
+
+        delete(held.getKey());
+        assertThat(clients.get(1).told()).hasSize(1);
+        assertThat(linearizableReads).hasSize(1);
+    }
+
+    @Test
+    void aKeyThatIsDeletedRightAfterItsCreationGetsNoLock() {
+        long lease = lease();
+        StreamClient<LockResponse> client = new StreamClient<>();
+        List<Throwable> errors = new ArrayList<>();
+        client.passErrorTo(errors::add);
+        LocalKv kv = queues.servicesFor(client.context());
+        Queues.Place place = get(Queues.enter(kv, NAME, lease, ByteString.EMPTY));
+        delete(place.key());
+
+        new Waiting<>(queues, kv, Queues.prefix(NAME), (_, _) -> LockResponse.getDefaultInstance(),
+                Status.UNKNOWN, client).begin(CompletableFuture.completedFuture(place));
+        run();
+
+        assertThat(client.told()).isEmpty();
+        assertThat(errors).singleElement().extracting(Throwable::getMessage).isEqualTo("UNKNOWN");
     }
 
     @Test
