@@ -111,9 +111,9 @@ public final class ReadView implements AutoCloseable {
         return reads.leases();
     }
 
-    /** The number of leases, but at most {@code countMax}. Reads one row for each. */
-    public long leaseCount(long countMax) {
-        return reads.leaseCount(countMax);
+    /** The IDs of the first {@code countMax} of the {@link #leases}. */
+    public long[] leaseIds(long countMax) {
+        return reads.leaseIds(countMax);
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * The read operations on one consistent state. Views and transactions share them.
@@ -180,14 +181,14 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return leases;
     }
 
-    long leaseCount(long countMax) {
-        long count = 0;
+    long[] leaseIds(long countMax) {
+        LongStream.Builder ids = LongStream.builder();
         try (Cursor rows = reader.cursor(Table.LEASE, ByteString.EMPTY, ByteString.EMPTY)) {
-            for (; count < countMax && rows.isValid(); rows.next()) {
-                count++;
+            for (long count = 0; count < countMax && rows.isValid(); count++, rows.next()) {
+                ids.add(Rows.number(rows.key()));
             }
         }
-        return count;
+        return ids.build().toArray();
     }
 
     Map<Long, Long> leaseCheckpoints() {

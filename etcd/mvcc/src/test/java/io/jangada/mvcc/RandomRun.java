@@ -147,6 +147,8 @@ final class RandomRun {
             }
             checkPages(view);
             assertThat(view.leases()).isEqualTo(List.copyOf(model.leases.values()));
+            assertThat(view.leaseIds(2)).isEqualTo(
+                    model.leases.values().stream().mapToLong(Lease::id).limit(2).toArray());
             for (long lease : model.leases.keySet()) {
                 assertThat(view.leaseKeys(lease)).isEqualTo(model.leaseKeys(lease));
             }

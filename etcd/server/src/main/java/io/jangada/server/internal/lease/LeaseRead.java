@@ -6,20 +6,23 @@ import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.turns.ReaderTurn;
 import io.jangada.server.internal.turns.ResponseMemory;
 import io.jangada.server.internal.turns.ScheduledCall;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A linearizable read of leases or their keys, of which there may be very many. It builds its response only when it has the memory, and holds
  * no view and no reader while it waits. Immutable.
  */
-public record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, T> response) {
+public record LeaseRead<T>(ScheduledCall<T> call, Measure<T> measure) {
 
     /** Measures a response without building it. */
     @FunctionalInterface
-    public interface Size {
-        /** The memory that the response needs. Beyond {@code bytesMax}, any greater number will do. */
-        long bytes(ReadView view, long bytesMax);
+    public interface Measure<T> {
+        /** Beyond {@code bytesMax}, any greater size will do, and the response is not built. */
+        Measured<T> of(ReadView view, long bytesMax);
     }
+
+    /** A response that needs {@code bytes} of memory. It can be built while its view is open. */
+    public record Measured<T>(long bytes, Supplier<T> response) {}
 
     public void begin() {
         call.member().readIndex(
@@ -30,13 +33,14 @@ public record LeaseRead<T>(ScheduledCall<T> call, Size size, Function<ReadView, 
     private void attempt(Lane readers, ResponseMemory memory) {
         ReaderTurn.ask(call, readers, reader -> {
             try (ReadView view = call.member().store().view()) {
-                long bytesMax = reader.isLong() ? Long.MAX_VALUE : Lane.SMALL_BYTES_MAX;
-                long bytes = size.bytes(view, bytesMax);
+                long bytesMax = reader.isLong() ? Long.MAX_VALUE : ResponseMemory.FIRST_BYTES;
+                Measured<T> measured = measure.of(view, bytesMax);
+                long bytes = measured.bytes();
                 if (bytes > bytesMax) {
                     memory.end();
                     attempt(Lane.LONG_READS, memory);
                 } else if (memory.maybeCover(bytes)) {
-                    call.out().onNext(response.apply(view));
+                    call.out().onNext(measured.response().get());
                     call.out().onCompleted();
                     memory.end();
                 } else { // The list may grow during the wait.

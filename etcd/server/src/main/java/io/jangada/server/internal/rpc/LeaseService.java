@@ -26,6 +26,7 @@ import io.jangada.server.internal.kv.WriteCost;
 import io.jangada.server.internal.leader.LeaderAnswer;
 import io.jangada.server.internal.leader.LeaderCalls;
 import io.jangada.server.internal.lease.LeaseRead;
+import io.jangada.server.internal.lease.LeaseRead.Measured;
 import io.jangada.server.internal.lease.RevocationTurns;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.protocol.ServerQuestion;
@@ -101,8 +102,10 @@ public final class LeaseService {
         leader.ask(new ServerQuestion.LeaseTimeLeft(request.getID()), answer -> {
             switch (answer) {
                 case LeaderAnswer.Time(OptionalLong nanos) ->
-                    new LeaseRead<>(call, (view, bytesMax) -> bytes(view, request, bytesMax),
-                            view -> timeToLive(view, request, nanos)).begin();
+                    new LeaseRead<>(call,
+                            (view, bytesMax) -> new Measured<>(bytes(view, request, bytesMax),
+                                    () -> timeToLive(view, request, nanos)))
+                            .begin();
                 case LeaderAnswer.Failed(EtcdError error) -> out.onError(error.exception());
                 case LeaderAnswer.Changed _ -> out.onError(EtcdError.TIMEOUT.exception());
                 case LeaderAnswer.Again _ -> out.onError(EtcdError.TIMEOUT.exception());
@@ -139,16 +142,21 @@ public final class LeaseService {
 
     public void leaseLeases(RequestContext context, LeaseLeasesRequest request,
             StreamObserver<LeaseLeasesResponse> out) {
-        new LeaseRead<>(ScheduledCall.of(member, context, out),
-                (view, bytesMax) -> ELEMENT_BYTES * (1 + view.leaseCount(bytesMax / ELEMENT_BYTES)),
-                this::leases).begin();
+        new LeaseRead<>(ScheduledCall.of(member, context, out), this::measureLeases).begin();
     }
 
-    private LeaseLeasesResponse leases(ReadView view) {
+    /* Keeps the IDs, which need a twelfth of the response's memory. A second scan would pass the rows of all revoked leases again. */
+    private Measured<LeaseLeasesResponse> measureLeases(ReadView view, long bytesMax) {
+        long[] ids = view.leaseIds(bytesMax / ELEMENT_BYTES);
+        return new Measured<>(ELEMENT_BYTES * (1 + ids.length), () -> leases(view, ids));
+    }
+
+    private LeaseLeasesResponse leases(ReadView view, long[] ids) {
         LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder()
                 .setHeader(member.header(view.revision()));
-        view.leases()
-                .forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+        for (long id : ids) {
+            response.addLeases(LeaseStatus.newBuilder().setID(id));
+        }
         return response.build();
     }
 }

@@ -12,6 +12,7 @@ import io.jangada.api.etcd.LeaseKeepAliveResponse;
 import io.jangada.api.etcd.LeaseLeasesRequest;
 import io.jangada.api.etcd.LeaseLeasesResponse;
 import io.jangada.api.etcd.LeaseRevokeResponse;
+import io.jangada.api.etcd.LeaseStatus;
 import io.jangada.api.etcd.LeaseTimeToLiveRequest;
 import io.jangada.api.etcd.LeaseTimeToLiveResponse;
 import io.jangada.server.StreamClient;
@@ -29,10 +30,12 @@ import io.jangada.server.internal.scheduler.ClientName;
 import io.jangada.server.internal.scheduler.Lane;
 import io.jangada.server.internal.scheduler.Scheduler;
 import io.jangada.server.internal.scheduler.Ticket;
+import io.jangada.server.internal.scheduler.Turn;
 import io.jangada.server.internal.sizes.Sizes;
 import io.jangada.server.internal.turns.OneVoter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the calls of the Lease service take turns, in virtual time. */
 class LeaseTurnsTest {
     private static final int LEASES = 400;
+    private static final int MANY_LEASES = 3_000;
 
     private final OneVoter one = new OneVoter(Applier.VERSION, new ApplyObserver() {});
     private final Scheduler scheduler = new Scheduler(
@@ -93,6 +97,11 @@ class LeaseTurnsTest {
                 LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), out));
     }
 
+    private List<LeaseLeasesResponse> leases() {
+        return call(ticket("reader"), out -> service.leaseLeases(out.context(),
+                LeaseLeasesRequest.getDefaultInstance(), out));
+    }
+
     private Ticket fill(Lane lane) {
         Ticket frozen = ticket("frozen");
         assertThat(frozen.maybeTake(lane, 3 * frozen.capacity(lane))).isNotNull();
@@ -108,9 +117,7 @@ class LeaseTurnsTest {
     @Test
     void longListsWaitForMemoryAndShortOnesPass() {
         Ticket frozen = fill(Lane.LARGE_RESPONSES);
-        List<LeaseLeasesResponse> leases = call(ticket("reader"),
-                out -> service.leaseLeases(out.context(), LeaseLeasesRequest.getDefaultInstance(),
-                        out));
+        List<LeaseLeasesResponse> leases = leases();
         var many = keysOf(1);
         var few = keysOf(2);
         one.settle();
@@ -122,6 +129,28 @@ class LeaseTurnsTest {
         assertAllTurnsEnd();
         assertThat(many.get(0).getKeysCount()).isEqualTo(1_000);
         assertThat(leases.get(0).getLeasesCount()).isEqualTo(LEASES);
+    }
+
+    @Test
+    void onlyAVeryLongListWaitsForALongReader() {
+        Ticket frozen = ticket("frozen");
+        List<Turn> readers = LongStream.range(0, frozen.capacity(Lane.LONG_READS))
+                .mapToObj(_ -> Objects.requireNonNull(frozen.maybeTake(Lane.LONG_READS, 1)))
+                .toList();
+        List<LeaseLeasesResponse> some = leases();
+        one.settle();
+        assertThat(some.get(0).getLeasesCount()).isEqualTo(LEASES);
+
+        LongStream.rangeClosed(LEASES + 1, MANY_LEASES).forEach(id -> one.propose(grant(id, 600)));
+        one.settle();
+        List<LeaseLeasesResponse> many = leases();
+        one.settle();
+        assertThat(many).isEmpty();
+
+        readers.forEach(Turn::end);
+        assertAllTurnsEnd();
+        assertThat(many.get(0).getLeasesList()).extracting(LeaseStatus::getID)
+                .isEqualTo(LongStream.rangeClosed(1, MANY_LEASES).boxed().toList());
     }
 
     @Test
