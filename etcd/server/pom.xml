@@ -122,10 +122,6 @@
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
     </dependency>
     <!-- As with gRPC. Otherwise jetcd's gRPC brings these two from Netty 4.1, with classes that hide those of 4.2. -->

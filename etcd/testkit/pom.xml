@@ -108,7 +108,6 @@
                     <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.3.6</version></artifactItem>
                     <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-config</artifactId><version>1.3.6</version></artifactItem>
                     <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>1.3.6</version></artifactItem>
-                    <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.3.6</version></artifactItem>
                     <artifactItem><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>2.1.1</version></artifactItem>
                     <artifactItem><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>9.37.3</version></artifactItem>
                     <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.78.1</version></artifactItem>

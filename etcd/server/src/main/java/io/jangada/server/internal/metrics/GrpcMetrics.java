@@ -8,18 +8,16 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.MaintenanceGrpc;
-import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +29,10 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
     private static final String UNKNOWN = "unknown";
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Counter started;
-    private final Counter handled;
+    private final LabeledCounters started;
+    private final LabeledCounters handled;
+    private final LabeledCounters received;
+    private final LabeledCounters sent;
     private final @Nullable Histogram times;
     private final Counter receivedBytes;
     private final Counter sentBytes;
@@ -47,13 +47,10 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
      * @param isTimed whether there is a histogram of the duration of calls
      */
     GrpcMetrics(PrometheusRegistry registry, boolean isTimed) {
-        started = Counter.builder().name("grpc_server_started_total").withoutExemplars()
-                .help("gRPC calls started on this member.")
-                .labelNames("grpc_type", "grpc_service", "grpc_method").register(registry);
-        handled = Counter.builder().name("grpc_server_handled_total").withoutExemplars()
-                .help("gRPC calls completed on this member, by status code.")
-                .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
-                .register(registry);
+        started = LabeledCounters.register(registry, "grpc_server_started",
+                "gRPC calls started on this member.");
+        handled = LabeledCounters.register(registry, "grpc_server_handled",
+                "gRPC calls completed on this member, by status code.");
         times = isTimed
                 ? Histogram.builder().name("grpc_server_handling_seconds")
                         .help("Latency of gRPC calls; requires --metrics=extensive.").classicOnly()
@@ -65,10 +62,10 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
                 .register(registry);
         sentBytes = Counter.builder().name("etcd_network_client_grpc_sent_bytes_total")
                 .withoutExemplars().help("Message bytes sent to clients.").register(registry);
-        messages(registry, "grpc_server_msg_received_total", "Messages received from clients.",
-                Method::received);
-        messages(registry, "grpc_server_msg_sent_total", "Messages sent to clients.",
-                Method::sent);
+        received = LabeledCounters.register(registry, "grpc_server_msg_received",
+                "Messages received from clients.");
+        sent = LabeledCounters.register(registry, "grpc_server_msg_sent",
+                "Messages sent to clients.");
         clients = new ClientVersions(registry);
         requests = new RequestTimes(registry);
         unknown = new Method(UNKNOWN, UNKNOWN, UNKNOWN);
@@ -76,15 +73,6 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
                 .help("1 during defragmentation.")
                 .callback(gauge -> gauge
                         .call(method(MaintenanceGrpc.getDefragmentMethod()).isOpen() ? 1 : 0))
-                .register(registry);
-    }
-
-    private void messages(PrometheusRegistry registry, String name, String help,
-            ToDoubleFunction<Method> figure) {
-        CounterWithCallback.builder().name(name).help(help)
-                .labelNames("grpc_type", "grpc_service", "grpc_method")
-                .callback(counter -> methods.values()
-                        .forEach(one -> counter.call(figure.applyAsDouble(one), one.labels)))
                 .register(registry);
     }
 
@@ -100,7 +88,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
 
     /** The number of calls of Range. */
     long ranges() {
-        return (long) method(KVGrpc.getRangeMethod()).starts.get();
+        return method(KVGrpc.getRangeMethod()).starts.sum();
     }
 
     private Method method(MethodDescriptor<?, ?> descriptor) {
@@ -147,10 +135,9 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
 
     /** The series of one method. */
     private final class Method {
-        private final CounterDataPoint starts;
-        private final List<CounterDataPoint> ends;
+        private final LongAdder starts;
+        private final List<LongAdder> ends;
         private final @Nullable DistributionDataPoint took;
-        private final String[] labels;
         private final boolean isUnary;
         /** Only for streams; a unary call has one message in each direction. */
         private final LongAdder streamReceived = new LongAdder();
@@ -158,29 +145,26 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
         private final RequestTimes.Times request;
 
         Method(String type, String service, String name) {
-            labels = new String[]{type, service, name};
+            Labels labels = Labels.of("grpc_type", type, "grpc_service", service, "grpc_method",
+                    name);
             isUnary = type.equals("unary");
             request = requests.of(service, name);
-            starts = started.labelValues(type, service, name);
+            starts = started.add(labels);
             ends = Stream.of(Status.Code.values())
-                    .map(code -> handled.labelValues(type, service, name, code(code))).toList();
+                    .map(code -> handled.add(labels.add("grpc_code", code(code)))).toList();
             took = times == null ? null : times.labelValues(type, service, name);
-        }
-
-        double received() {
-            return isUnary ? starts.get() : streamReceived.sum();
-        }
-
-        double sent() {
-            return isUnary ? ends.get(Status.Code.OK.value()).get() : streamSent.sum();
+            if (!type.equals(UNKNOWN)) {
+                received.add(labels, (isUnary ? starts : streamReceived)::sum);
+                sent.add(labels, (isUnary ? ends.get(Status.Code.OK.value()) : streamSent)::sum);
+            }
         }
 
         boolean isOpen() {
-            return starts.get() > ends.stream().mapToDouble(CounterDataPoint::get).sum();
+            return starts.sum() > ends.stream().mapToLong(LongAdder::sum).sum();
         }
 
         void ended(Status.Code code, long nanos) {
-            ends.get(code.value()).inc();
+            ends.get(code.value()).increment();
             request.ended(code == Status.Code.OK, nanos);
             if (took != null) {
                 took.observe(nanos / NANOS_PER_SECOND);
@@ -202,7 +186,7 @@ final class GrpcMetrics extends ServerStreamTracer.Factory {
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             Method of = method(call.getMethodDescriptor());
             method = of;
-            of.starts.inc();
+            of.starts.increment();
             version.called(of.isUnary);
         }
 

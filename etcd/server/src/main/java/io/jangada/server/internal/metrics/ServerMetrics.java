@@ -20,13 +20,9 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -362,16 +358,6 @@ public final class ServerMetrics {
         }
         grpc.begin(services.getAndSet(List.of()).stream().flatMap(
                 one -> one.bindService().getServiceDescriptor().getMethods().stream()));
-        MetricSnapshots snapshots = registry.scrape();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            @SuppressWarnings("deprecation") // The client of Spring Boot 3.5.0 has only this constructor.
-            var writer = new PrometheusTextFormatWriter(false);
-            writer.write(out, snapshots);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return ExpositionText.of(out.toString(StandardCharsets.UTF_8))
-                .getBytes(StandardCharsets.UTF_8);
+        return ExpositionText.of(registry.scrape()).getBytes(StandardCharsets.UTF_8);
     }
 }
