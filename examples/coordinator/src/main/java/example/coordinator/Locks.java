@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The replicated state: the locks that are held. A lock's name is also the key of its timer and of its signal. Belongs to the apply loop. */
-final class Locks implements MemoryState<Optional<Lock>> {
+final class Locks implements MemoryState.WithContext<Optional<Lock>> {
     private final SortedMap<String, Lock> locks = new TreeMap<>();
 
     SessionStateMachine<Optional<Lock>> stateMachine() {

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Keeps the {@link Jobs}, the rows of the sessions and timers, and the position in one SQLite file. Each batch is one transaction. */
-final class QueueMachine implements StagedStateMachine<Optional<Job>>, AutoCloseable {
+final class QueueMachine implements StagedStateMachine.WithContext<Optional<Job>>, AutoCloseable {
     private static final List<String> TABLES = List.of("jobs", "sessions");
     private static final int SNAPSHOT_VERSION = 1;
     private static final HexFormat HEX = HexFormat.of();

@@ -56,7 +56,7 @@ class TypedClientTest {
     final TestHosts hosts = new TestHosts(() -> directory);
     private final List<RaftNode<SessionAnswer<Long>>> nodes = new ArrayList<>();
 
-    private static final class Keys implements MemoryState<Long> {
+    private static final class Keys implements MemoryState.WithContext<Long> {
         private long last;
 
         @Override
@@ -64,6 +64,11 @@ class TypedClientTest {
             last = NUMBERS.decode(command);
             context.signal(Long.toString(last));
             return context.index();
+        }
+
+        @Override
+        public void onTimer(String key, ApplyContext context) {
+            throw new AssertionError("no timer was set");
         }
 
         @Override

@@ -5,14 +5,15 @@ import java.time.Duration;
 
 /**
  * Tells a state where and when it applies a log entry, and lets it set timers and wake waiting callers. All values are the same on every
- * member and in each replay. A state gets its context from a {@link SessionStateMachine}, which stores the time and the timers.
+ * member and in each replay. To get one, implement {@link MemoryState.WithContext}, {@link DirectoryState.WithContext} or
+ * {@link StagedStateMachine.WithContext}.
  *
  * <p>Use the context only during the call that has received it, and on that thread. Otherwise its methods throw an
  * {@link IllegalStateException}.
  */
 public interface ApplyContext {
 
-    /** The index of the log entry. Each command and each timer has a higher one than all before, so it can serve as a fencing token. */
+    /** The index of the log entry. Each command and each timer has a higher one than all before, so it can serve as a fencing token in this group. */
     long index();
 
     /** The term of the log entry. */

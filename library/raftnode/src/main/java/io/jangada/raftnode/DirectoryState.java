@@ -22,21 +22,9 @@ public interface DirectoryState<R> {
 
     /**
      * Applies {@code command}. The result and the new state must depend only on the state and the command. For an invalid command, return a
-     * result that says so: an exception stops the group on this member. Implement this method or {@link #apply(Bytes, ApplyContext)}.
+     * result that says so: an exception stops the group on this member.
      */
-    default R apply(Bytes command) throws Exception {
-        throw EntryContext.missing(this, "apply");
-    }
-
-    /** Like {@link #apply(Bytes)}, which it calls by default. Only a state inside a {@link SessionStateMachine} gets this call. */
-    default R apply(Bytes command, ApplyContext context) throws Exception {
-        return apply(command);
-    }
-
-    /** Applies the timer {@code key}, under the rules of a command. A state that {@linkplain ApplyContext#schedule sets timers} must implement it. */
-    default void onTimer(String key, ApplyContext context) throws Exception {
-        throw EntryContext.unhandledTimer(this);
-    }
+    R apply(Bytes command) throws Exception;
 
     /**
      * Names the log entry of the command that {@link #apply} gets next. It is the same on all members and in each replay. The indexes rise,
@@ -149,5 +137,25 @@ public interface DirectoryState<R> {
      */
     default boolean isComparable() {
         return false;
+    }
+
+    /**
+     * A state that needs the entry's index, the group's time, timers or signals. Its {@link DirectoryStateMachine} must be directly inside a
+     * {@link SessionStateMachine}, which supplies the context. Otherwise the group refuses to start.
+     *
+     * @param <R> the result of a command
+     */
+    interface WithContext<R> extends DirectoryState<R> {
+
+        /** Takes the place of {@link DirectoryState#apply(Bytes)}, and has the same rules. */
+        R apply(Bytes command, ApplyContext context) throws Exception;
+
+        /** Applies the {@linkplain ApplyContext#schedule timer} {@code key}, under the rules of a command. */
+        void onTimer(String key, ApplyContext context) throws Exception;
+
+        @Override
+        default R apply(Bytes command) {
+            throw EntryContext.missing(this);
+        }
     }
 }

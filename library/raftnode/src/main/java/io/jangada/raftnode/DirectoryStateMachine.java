@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
  *
  * @param <R> the result of a command
  */
-public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
+public final class DirectoryStateMachine<R> implements StagedStateMachine.WithContext<R> {
     private final DirectoryState<R> state;
     private final WorkingState<R> working;
     private AppliedState at = AppliedState.NONE;
@@ -53,7 +53,9 @@ public final class DirectoryStateMachine<R> implements StagedStateMachine<R> {
 
     @Override
     public boolean isPersistent() {
-        SessionSearch.requireUnlessImplemented(state, DirectoryState.class, "apply", Bytes.class);
+        if (state instanceof DirectoryState.WithContext) {
+            SessionSearch.requireContext(state);
+        }
         working.reached();
         return true;
     }

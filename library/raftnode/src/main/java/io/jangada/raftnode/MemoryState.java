@@ -17,21 +17,9 @@ public interface MemoryState<R> {
     /**
      * Applies {@code command}. The result and the new state must depend only on the state and the
      * command, so that they are the same on all members. For an invalid command, return a result
-     * that says so. Implement this method or {@link #apply(Bytes, ApplyContext)}.
+     * that says so.
      */
-    default R apply(Bytes command) {
-        throw EntryContext.missing(this, "apply");
-    }
-
-    /** Like {@link #apply(Bytes)}, which it calls by default. Only a state inside a {@link SessionStateMachine} gets this call. */
-    default R apply(Bytes command, ApplyContext context) {
-        return apply(command);
-    }
-
-    /** Applies the timer {@code key}, under the rules of a command. A state that {@linkplain ApplyContext#schedule sets timers} must implement it. */
-    default void onTimer(String key, ApplyContext context) {
-        throw EntryContext.unhandledTimer(this);
-    }
+    R apply(Bytes command);
 
     /** Returns the whole state as bytes. */
     Bytes save();
@@ -42,5 +30,25 @@ public interface MemoryState<R> {
     /** Whether equal states always give equal bytes in {@link #save}, which is the default: see {@link StateMachine#isComparable}. */
     default boolean isComparable() {
         return true;
+    }
+
+    /**
+     * A state that needs the entry's index, the group's time, timers or signals. Its {@link MemoryStateMachine} must be directly inside a
+     * {@link SessionStateMachine}, which supplies the context. Otherwise the group refuses to start.
+     *
+     * @param <R> the result of a command
+     */
+    interface WithContext<R> extends MemoryState<R> {
+
+        /** Takes the place of {@link MemoryState#apply(Bytes)}, and has the same rules. */
+        R apply(Bytes command, ApplyContext context);
+
+        /** Applies the {@linkplain ApplyContext#schedule timer} {@code key}, under the rules of a command. */
+        void onTimer(String key, ApplyContext context);
+
+        @Override
+        default R apply(Bytes command) {
+            throw EntryContext.missing(this);
+        }
     }
 }

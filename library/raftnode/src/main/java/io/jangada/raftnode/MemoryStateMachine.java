@@ -8,6 +8,7 @@ import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
 import io.jangada.raftnode.apply.OneByOne;
+import io.jangada.raftnode.sessions.EntryContext;
 import io.jangada.raftnode.sessions.SessionSearch;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +36,9 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
 
     @Override
     public boolean isPersistent() {
-        SessionSearch.requireUnlessImplemented(state, MemoryState.class, "apply", Bytes.class);
+        if (state instanceof MemoryState.WithContext) {
+            SessionSearch.requireContext(state);
+        }
         return false;
     }
 
@@ -63,16 +66,18 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
         return results;
     }
 
-    @Override
-    public R apply(Command command, ApplyContext context) {
-        R result = state.apply(command.data(), context);
-        at = new AppliedState(command.id(), at.confState());
-        return result;
+    /** Applies one command for a {@link SessionStateMachine}, which tracks the position itself. */
+    R apply(Bytes command, ApplyContext context) {
+        return state instanceof MemoryState.WithContext<R> own
+                ? own.apply(command, context)
+                : state.apply(command);
     }
 
-    @Override
-    public void onTimer(String key, ApplyContext context) {
-        state.onTimer(key, context);
+    void onTimer(String key, ApplyContext context) {
+        if (!(state instanceof MemoryState.WithContext<R> own)) {
+            throw EntryContext.unhandledTimer(state);
+        }
+        own.onTimer(key, context);
     }
 
     @Override

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * state machine, which needs no knowledge of sessions. The table of sessions is part of the
  * replicated state: snapshots include it, and {@link SessionLimits} bounds it.
  *
- * <p>The wrapped state machine gets one command at a time, with an {@link ApplyContext}. This class keeps the group's time and timers beside
- * the table. If the wrapped state machine has its own storage, it must be a {@link StagedStateMachine}, which stores all of that in one
- * atomic write. A {@link DirectoryStateMachine} is one.
+ * <p>The wrapped state machine gets one command at a time. This class also supplies the {@link ApplyContext}, and keeps the group's time and
+ * timers beside the table. If the wrapped state machine has its own storage, it must be a {@link StagedStateMachine}, which stores all of
+ * that in one atomic write. A {@link DirectoryStateMachine} is one.
  *
  * <p>If the group has run without sessions, call {@link #addedInVersion}. A state machine around this one must forward each call of
  * {@link #isPersistent} on the caller's thread: the host finds the sessions by that call.
@@ -120,7 +120,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
 
     @Override
     public boolean isPersistent() {
-        SessionSearch.reached(setup, machine);
+        SessionSearch.reached(setup);
+        if (machine instanceof MemoryStateMachine
+                || machine instanceof StagedStateMachine.WithContext) {
+            SessionSearch.givesContext();
+        }
         boolean _ = machine.isPersistent(); // The host finds a DirectoryStateMachine by this call.
         return machine instanceof StagedStateMachine;
     }
@@ -290,9 +294,12 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         Command command = new Command(id, body);
         context.open(id);
         try {
-            return machine instanceof StagedStateMachine<R> staged
-                    ? staged.stage(command, context)
-                    : machine.apply(command, context);
+            return switch (machine) {
+                case MemoryStateMachine<R> memory -> memory.apply(body, context);
+                case StagedStateMachine.WithContext<R> staged -> staged.stage(command, context);
+                case StagedStateMachine<R> staged -> staged.stage(command);
+                default -> machine.apply(List.of(command)).getFirst();
+            };
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -303,7 +310,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
     private void fire(EntryId id, String key) {
         context.open(id);
         try {
-            machine.onTimer(key, context);
+            switch (machine) {
+                case MemoryStateMachine<R> memory -> memory.onTimer(key, context);
+                case StagedStateMachine.WithContext<R> staged -> staged.onTimer(key, context);
+                default -> throw EntryContext.unhandledTimer(machine);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

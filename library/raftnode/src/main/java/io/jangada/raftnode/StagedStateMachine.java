@@ -30,19 +30,8 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
     /**
      * Applies {@code command} to the pending write, and changes nothing in the storage. It must see the effects of the commands that were
      * staged before it. If the batch fails, no commit follows, and the group stops; {@link #recover} must then drop the pending write.
-     * Implement this method or {@link #stage(Command, ApplyContext)}.
      */
-    default R stage(Command command) throws IOException {
-        throw EntryContext.missing(this, "stage");
-    }
-
-    /**
-     * Like {@link #stage(Command)}, which it calls by default. Only a {@link SessionStateMachine} makes this call. {@link #onTimer} adds its
-     * effects to the pending write in the same way.
-     */
-    default R stage(Command command, ApplyContext context) throws IOException {
-        return stage(command);
-    }
+    R stage(Command command) throws IOException;
 
     /**
      * Stores the staged effects, the changed rows and the position in one atomic write, which need not be durable yet. There may be no
@@ -63,8 +52,6 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
     /** Always true. */
     @Override
     default boolean isPersistent() {
-        SessionSearch.requireUnlessImplemented(this, StagedStateMachine.class, "stage",
-                Command.class);
         return true;
     }
 
@@ -81,5 +68,31 @@ public interface StagedStateMachine<R> extends StateMachine<R> {
             throw new UncheckedIOException(e);
         }
         return results;
+    }
+
+    /**
+     * A state machine that needs the entry's index, the group's time, timers or signals. It must be directly inside a
+     * {@link SessionStateMachine}, which supplies the context. Otherwise the group refuses to start.
+     *
+     * @param <R> the result of a command
+     */
+    interface WithContext<R> extends StagedStateMachine<R> {
+
+        /** Takes the place of {@link StagedStateMachine#stage(Command)}, and has the same rules. */
+        R stage(Command command, ApplyContext context) throws IOException;
+
+        /** Applies the {@linkplain ApplyContext#schedule timer} {@code key}, under the rules of a command. */
+        void onTimer(String key, ApplyContext context) throws IOException;
+
+        @Override
+        default R stage(Command command) throws IOException {
+            throw EntryContext.missing(this);
+        }
+
+        @Override
+        default boolean isPersistent() {
+            SessionSearch.requireContext(this);
+            return true;
+        }
     }
 }

@@ -4,7 +4,6 @@ package io.jangada.raftnode;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.ConfState;
 import io.jangada.raft.model.EntryId;
-import io.jangada.raftnode.sessions.EntryContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -68,19 +67,6 @@ public interface StateMachine<R> {
      * @return one result for each applied command, in order
      */
     List<R> apply(List<Command> batch);
-
-    /**
-     * Applies one command to a state in memory; by default as a batch. A {@link SessionStateMachine} calls this instead of
-     * {@link #apply(List)}. A state machine between that one and the state must forward this call and {@link #onTimer}.
-     */
-    default R apply(Command command, ApplyContext context) {
-        return apply(List.of(command)).getFirst();
-    }
-
-    /** Applies the timer {@code key}, under the rules of a command. A state machine that {@linkplain ApplyContext#schedule sets timers} must implement it. */
-    default void onTimer(String key, ApplyContext context) throws IOException {
-        throw EntryContext.unhandledTimer(this);
-    }
 
     /**
      * Receives a change of membership that is now in force.

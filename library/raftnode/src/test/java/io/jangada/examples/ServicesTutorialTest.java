@@ -37,7 +37,7 @@ class ServicesTutorialTest {
     static final Schema<String, Holder, String, Holder> SCHEMA = Schema.of(Codec.utf8(), HOLDERS,
             Codec.utf8(), HOLDERS);
 
-    static final class Lock implements MemoryState<Holder> {
+    static final class Lock implements MemoryState.WithContext<Holder> {
         private Holder holder = NOBODY;
 
         @Override

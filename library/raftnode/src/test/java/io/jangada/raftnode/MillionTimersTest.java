@@ -26,7 +26,10 @@ class MillionTimersTest {
     private static final int COMMAND_BYTES = 100 << 10;
 
     /** Each command sets further timers. */
-    private static final class Locks implements DirectoryState<Bytes>, MemoryState<Bytes> {
+    private static final class Locks
+            implements
+                DirectoryState.WithContext<Bytes>,
+                MemoryState.WithContext<Bytes> {
         @Override
         public Bytes apply(Bytes command) {
             throw new UnsupportedOperationException();

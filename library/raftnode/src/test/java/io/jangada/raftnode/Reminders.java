@@ -207,7 +207,7 @@ final class Reminders {
         return key + " at " + context.index() + " " + context.groupTime().toMillis();
     }
 
-    record InMemory(List<String> lines) implements MemoryState<Long> {
+    record InMemory(List<String> lines) implements MemoryState.WithContext<Long> {
         @Override
         public Long apply(Bytes command, ApplyContext context) {
             return Reminders.apply(command, context);
@@ -230,7 +230,7 @@ final class Reminders {
         }
     }
 
-    private record InDirectory(InMemory state) implements DirectoryState<Long> {
+    private record InDirectory(InMemory state) implements DirectoryState.WithContext<Long> {
         @Override
         public Long apply(Bytes command, ApplyContext context) {
             return state.apply(command, context);
@@ -263,7 +263,7 @@ final class Reminders {
         }
     }
 
-    record Staged(DiskJournal journal) implements StagedStateMachine<Long> {
+    record Staged(DiskJournal journal) implements StagedStateMachine.WithContext<Long> {
         @Override
         public Long stage(Command command, ApplyContext context) {
             return Reminders.apply(command.data(), context);

@@ -120,8 +120,9 @@ class StoredSessionsTest {
     @Test
     void rowsThatAreNoTableAreRefused() {
         Bytes head = numbers(1, 0, 0);
-        assertRefused(Map.of(numbers(0), numbers(2)),
-                "version 2, but this release reads version 1");
+        assertRefused(Map.of(numbers(0), numbers(3)),
+                "version 3, but this release reads versions up to 2");
+        assertRefused(Map.of(numbers(0), numbers(2, 0, 0)), "the stored timers are incomplete");
         assertRefused(Map.of(numbers(1), head), "is missing its header record");
         assertRefused(Map.of(numbers(0), head, numbers(5, 1), head), "the record of session 5");
         assertRefused(Map.of(numbers(0), head, Bytes.utf8("own"), head), "a key of 3 bytes");

@@ -14,6 +14,7 @@ import io.jangada.raftnode.protocol.internal.PeerMessage;
 import io.jangada.raftnode.wire.internal.ProtocolVersion;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,6 +194,27 @@ class TimersTest {
     }
 
     @Test
+    void leaderWhoseStateHangsLeavesTheTimersToAnother() throws IOException {
+        Reminders program = new Reminders(MEMORY).start();
+        program.call(1, "set a 5000");
+
+        var hung = program.node(1).read(Consistency.atLeast(1),
+                () -> program.millisUntilFired(2, "a"));
+
+        assertThat(program.cluster.result(hung)).isInstanceOfSatisfying(QueryResult.Answered.class,
+                answered -> assertThat((Long) answered.value()).isLessThan(20_000));
+    }
+
+    /* Kotlin's "by" forwards only abstract methods, and a lambda needs exactly one. */
+    @Test
+    void applyWithoutAContextStaysAbstract() throws NoSuchMethodException {
+        assertThat(List.of(MemoryState.class.getMethod("apply", Bytes.class),
+                DirectoryState.class.getMethod("apply", Bytes.class),
+                StagedStateMachine.class.getMethod("stage", Command.class)))
+                .noneMatch(Method::isDefault);
+    }
+
+    @Test
     void groupWithAFarTimerSleeps() throws IOException {
         Reminders program = new Reminders(MEMORY).sleepy();
         long index = program.call(1, "set far 1800000");
@@ -282,7 +304,7 @@ class TimersTest {
         program.wrapper = machine -> machine;
 
         assertThatIllegalArgumentException().isThrownBy(() -> program.start(1))
-                .withMessageContaining("wrap its state machine in a SessionStateMachine");
+                .withMessageContaining("pass its state machine directly to a SessionStateMachine");
 
         program.wrapper = Reminders::withSessions;
         assertThat(program.start().call(1, "time")).isZero();
@@ -294,10 +316,9 @@ class TimersTest {
         program.wrapper = machine -> Reminders.withSessions(new BatchesOnly(machine));
 
         assertThatIllegalArgumentException().isThrownBy(() -> program.start(1))
-                .withMessageContaining("must forward that call and onTimer");
+                .withMessageContaining("put any state machine of your own around that one");
     }
 
-    /** A wrapper as release 0.7.0 has described it. */
     private record BatchesOnly(StateMachine<Long> machine) implements StateMachine<Long> {
         @Override
         public boolean isPersistent() {

@@ -23,18 +23,18 @@ public final class EntryContext implements ApplyContext {
         this.signals = signals;
     }
 
-    /** The error for a call of {@code method} without a context, which {@code state} does not implement. */
-    public static IllegalArgumentException missing(Object state, String method) {
-        return new IllegalArgumentException(state.getClass().getName() + " does not implement "
-                + method + "(command). If it implements " + method
-                + "(command, context) instead, wrap its state machine in a SessionStateMachine, which supplies the context."
-                + " A state machine of your own between the two must forward that call and onTimer");
+    /** The error for a {@code state} that needs a context, and gets none. */
+    public static IllegalArgumentException missing(Object state) {
+        return new IllegalArgumentException(state.getClass().getName()
+                + " needs an ApplyContext: pass its state machine directly to a SessionStateMachine,"
+                + " and put any state machine of your own around that one");
     }
 
     /** The error for a timer that {@code state} cannot take. */
     public static IllegalStateException unhandledTimer(Object state) {
-        return new IllegalStateException("a timer has fired, but " + state.getClass().getName()
-                + " does not implement onTimer");
+        return new IllegalStateException("a timer of the group has fired, but "
+                + state.getClass().getName()
+                + " has no onTimer: run a version of your program whose state implements WithContext");
     }
 
     /** Makes this the context of the entry {@code id} for the calling thread, until {@link #close}. */

@@ -2,9 +2,6 @@
 package io.jangada.raftnode.sessions;
 
 import io.jangada.raft.model.Entry;
-import io.jangada.raftnode.ApplyContext;
-import io.jangada.raftnode.Command;
-import io.jangada.raftnode.StagedStateMachine;
 import io.jangada.raftnode.StateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -19,8 +16,8 @@ public final class SessionSearch {
     private static final ScopedValue<SessionSearch> CURRENT = ScopedValue.newInstance();
 
     private @Nullable SessionSetup found;
-    /** Whether the state machine inside those sessions does not pass their context on. */
-    private boolean dropsContext;
+    /** Whether those sessions give the state machine inside them its context. */
+    private boolean givesContext;
 
     /** A call of a state machine. */
     interface Call<E extends Exception> {
@@ -54,36 +51,17 @@ public final class SessionSearch {
         }
     }
 
-    /** Like {@link #reached}, for sessions that will now call {@code isPersistent} of their {@code wrapped} state machine. */
-    public static void reached(SessionSetup sessions, StateMachine<?> wrapped) {
+    /** Tells the search of this thread, if there is one, that the sessions give their state machine an {@code ApplyContext}. */
+    public static void givesContext() {
         if (CURRENT.isBound()) {
-            reached(sessions);
-            CURRENT.get().dropsContext = wrapped instanceof StagedStateMachine
-                    ? inherits(wrapped, StagedStateMachine.class, "stage", Command.class,
-                            ApplyContext.class)
-                    : inherits(wrapped, StateMachine.class, "apply", Command.class,
-                            ApplyContext.class);
+            CURRENT.get().givesContext = true;
         }
     }
 
-    /**
-     * Fails the search of this thread if {@code state} needs an {@link ApplyContext}, and would get none. A state needs one if it inherits the
-     * method of {@code kind} that takes only a command. The group then refuses to start, and commits nothing.
-     */
-    public static void requireUnlessImplemented(Object state, Class<?> kind, String method,
-            Class<?> command) {
-        if (CURRENT.isBound() && (CURRENT.get().found == null || CURRENT.get().dropsContext)
-                && inherits(state, kind, method, command)) {
-            throw EntryContext.missing(state, method);
-        }
-    }
-
-    private static boolean inherits(Object object, Class<?> kind, String method,
-            Class<?>... parameters) {
-        try {
-            return object.getClass().getMethod(method, parameters).getDeclaringClass() == kind;
-        } catch (NoSuchMethodException _) {
-            return false; // A native image may omit the method's metadata. The first command then fails with the same advice.
+    /** Fails the search of this thread, if there is one, unless {@code state} will get its context. The group then commits nothing. */
+    public static void requireContext(Object state) {
+        if (CURRENT.isBound() && !CURRENT.get().givesContext) {
+            throw EntryContext.missing(state);
         }
     }
 

@@ -225,9 +225,9 @@ public final class WorkingState<R> {
     public R apply(Command command, @Nullable ApplyContext context) throws IOException {
         return change(() -> {
             state.beforeApply(command.id());
-            R result = context == null
-                    ? state.apply(command.data())
-                    : state.apply(command.data(), context);
+            R result = context != null && state instanceof DirectoryState.WithContext<R> own
+                    ? own.apply(command.data(), context)
+                    : state.apply(command.data());
             listener.applied(new RecordedEntry(command, null,
                     context == null ? null : EntryContext.peekTime(context)), result);
             return result;
@@ -235,10 +235,13 @@ public final class WorkingState<R> {
     }
 
     public void onTimer(String key, ApplyContext context) throws IOException {
+        if (!(state instanceof DirectoryState.WithContext<R> own)) {
+            throw EntryContext.unhandledTimer(state);
+        }
         var entry = new RecordedEntry(new Command(context.term(), context.index(), Bytes.EMPTY),
                 key, context.groupTime());
         var _ = change(() -> {
-            state.onTimer(key, context);
+            own.onTimer(key, context);
             listener.applied(entry, null);
             return entry;
         });

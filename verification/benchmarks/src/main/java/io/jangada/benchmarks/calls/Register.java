@@ -11,7 +11,7 @@ import java.time.Duration;
  * The state of both libraries: a fixed value, and the number of commands and firings. A command returns its index. One thread at a time
  * changes the state, and any thread reads it.
  */
-final class Register implements MemoryState<Long> {
+final class Register implements MemoryState.WithContext<Long> {
     private final Bytes value;
     private volatile long count;
     private volatile long loadedCount;

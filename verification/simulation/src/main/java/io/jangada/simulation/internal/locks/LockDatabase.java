@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** A {@link LockTable} in a storage of its own, which also has the timers' rows. A crash loses all that the host has not had persisted. */
-final class LockDatabase implements StagedStateMachine<Long> {
+final class LockDatabase implements StagedStateMachine.WithContext<Long> {
     private static final HexFormat HEX = HexFormat.of();
 
     /** The content of the storage: a line for each row, and the table after a semicolon. */

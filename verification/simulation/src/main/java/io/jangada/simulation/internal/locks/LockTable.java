@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The state of the lock service. Each lock has a timer, and signals its key when it is taken or freed. A result is a fencing token, or 0. */
-final class LockTable implements MemoryState<Long> {
+final class LockTable implements MemoryState.WithContext<Long> {
     private static final Codec<Long> TOKENS = Codec.of(
             token -> Bytes.utf8(token.toString()).toByteArray(),
             bytes -> Long.valueOf(Bytes.wrap(bytes).toUtf8()));
