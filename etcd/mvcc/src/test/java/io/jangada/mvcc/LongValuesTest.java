@@ -66,10 +66,12 @@ final class LongValuesTest {
             assertThat(backend.historyGets).isOne();
             assertThat(filtered.keyValues()).filteredOn(kv -> kv.value().equals(value("a")))
                     .extracting(KeyValue::key).containsExactly(key(1));
-            RangePage whole = view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000);
-            assertThat(whole.keyValues()).hasSameSizeAs(filtered.keyValues())
+            assertThat(
+                    view.page(KeyRange.ALL, RangeOptions.LATEST.limitedTo(2), 50_000).keyValues())
                     .as("the cache has not kept the page without values")
-                    .allMatch(kv -> kv.value().equals(value("a")));
+                    .extracting(KeyValue::value).containsExactly(value("a"), value("a"));
+            assertThat(view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000).keyValues())
+                    .hasSameSizeAs(filtered.keyValues());
         }
     }
 
