@@ -58,6 +58,19 @@ class IdleWakeUpsTest {
         assertThat(wakeUpsInTenSeconds()).isEqualTo(100);
     }
 
+    @Test
+    void messagesOfIdlePeersDoNotWakeTheNodeLoop() throws IOException {
+        Cluster cluster = Cluster.of(3);
+        long leader = cluster.awaitLeader();
+        cluster.loops.runFor(Cluster.LONG);
+
+        for (long member : List.of(leader, leader % 3 + 1)) {
+            long before = cluster.stalls.wakeUpCount(member);
+            cluster.loops.runFor(Duration.ofSeconds(10));
+            assertThat(cluster.stalls.wakeUpCount(member)).isEqualTo(before);
+        }
+    }
+
     private int wakeUpsInTenSeconds() {
         long endNanos = loops.clock().nanos() + Duration.ofSeconds(10).toNanos();
         Set<Long> moments = new HashSet<>();

@@ -51,6 +51,12 @@ final class StalledForces implements EventLoops {
         Objects.requireNonNull(named.get(WAL + Long.toHexString(member))).busy(false);
     }
 
+    /** How often another loop has given the member's node loop a task that would wake its thread. */
+    long wakeUpCount(long member) {
+        return Objects
+                .requireNonNull(named.get("raft-node-" + Long.toHexString(member))).wakeUpCount;
+    }
+
     /** Background tasks that arrive from now on begin after {@code delay}. */
     void backgroundBeginsAfter(Duration delay) {
         backgroundDelay = delay;
@@ -100,6 +106,7 @@ final class StalledForces implements EventLoops {
         private final EventLoop loop;
         private final ArrayDeque<Runnable> kept = new ArrayDeque<>();
         private boolean runs;
+        private long wakeUpCount;
 
         WaitingLoop(EventLoop loop) {
             this.loop = loop;
@@ -112,6 +119,12 @@ final class StalledForces implements EventLoops {
 
         @Override
         public void execute(Runnable task) {
+            wakeUpCount += inLoop() ? 0 : 1;
+            executeInPlace(task);
+        }
+
+        @Override
+        public void executeInPlace(Runnable task) {
             loop.execute(() -> run(task));
         }
 

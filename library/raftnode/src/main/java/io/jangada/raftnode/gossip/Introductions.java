@@ -221,7 +221,7 @@ public final class Introductions {
         Set<Long> changed = ledger.remember(peer, report);
         boolean isFirst = !peers.isAccepted(peer);
         peers.introduced(peer, introduction);
-        nodeLoop.execute(() -> {
+        nodeLoop.executeInPlace(() -> {
             reportsChanged(peer, changed);
             if (!peers.isRefused(peer)) {
                 peers.admit(new Member(peer, introduction.addresses()));
