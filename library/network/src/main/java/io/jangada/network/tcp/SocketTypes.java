@@ -4,8 +4,10 @@ package io.jangada.network.tcp;
 import io.jangada.network.internal.JarCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
@@ -34,6 +36,14 @@ record SocketTypes(boolean isEpoll) {
      */
     private static final WriteBufferWaterMark WATERMARKS = new WriteBufferWaterMark(256 << 10,
             1 << 20);
+    /**
+     * Netty's defaults for sockets, but with a larger minimum. Heartbeats would shrink the buffers, and each longer message would then take
+     * two reads.
+     */
+    private static final RecvByteBufAllocator READ_BUFFERS = new AdaptiveRecvByteBufAllocator(
+            1 << 10, 2 << 10, 64 << 10).maxMessagesPerRead(16);
+    @SuppressWarnings("deprecation") // Netty 4.1 has only this name.
+    private static final ChannelOption<RecvByteBufAllocator> READS = ChannelOption.RCVBUF_ALLOCATOR;
 
     static SocketTypes of(EventLoopGroup loops) {
         JarCheck.requireNetty();
@@ -51,7 +61,7 @@ record SocketTypes(boolean isEpoll) {
     /** Prepares a connection to {@code address}. */
     Bootstrap connecting(SocketAddress address) {
         Bootstrap bootstrap = new Bootstrap().option(ChannelOption.WRITE_BUFFER_WATER_MARK,
-                WATERMARKS);
+                WATERMARKS).option(READS, READ_BUFFERS);
         if (address instanceof InetSocketAddress) {
             return bootstrap.channel(isEpoll ? EpollSocketChannel.class : NioSocketChannel.class)
                     .option(ChannelOption.TCP_NODELAY, true);
@@ -63,7 +73,8 @@ record SocketTypes(boolean isEpoll) {
     /** Prepares to listen on {@code address}. */
     ServerBootstrap listening(SocketAddress address) {
         ServerBootstrap bootstrap = new ServerBootstrap()
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATERMARKS);
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATERMARKS)
+                .childOption(READS, READ_BUFFERS);
         if (address instanceof InetSocketAddress) {
             return bootstrap
                     .channel(isEpoll
