@@ -98,7 +98,7 @@ public record ClusterVersion(LocalMember member, LongToIntFunction versionOf, lo
         }
         int stored = stored();
         boolean decides = status.isLeader() || stored == AppliedRecord.UNKNOWN_VERSION;
-        if (decides && lowest() > stored) {
+        if (decides && stored < versionOf.applyAsInt(member.memberId()) && lowest() > stored) {
             member.readIndex(RequestContext.NONE, member.loop(),
                     () -> maybeRaise(this::start, this::start),
                     _ -> start());

@@ -74,6 +74,23 @@ class VersionRaiseTest {
         assertThat(version(one)).isEqualTo(4);
     }
 
+    @Test
+    void leaderAtItsNewestVersionNoLongerLooksAtTheOtherMembers() throws Exception {
+        OneVoter one = withLearners(3);
+        List<Long> lookedUp = new ArrayList<>();
+        ClusterVersion.of(one.member, 4, id -> {
+            lookedUp.add(id);
+            return 4;
+        }).start();
+        one.settle();
+        assertThat(version(one)).isEqualTo(4);
+        lookedUp.clear();
+
+        one.virtual.loops().runFor(Duration.ofSeconds(10));
+
+        assertThat(lookedUp).isEmpty();
+    }
+
     private static OneVoter withLearners(int version) throws Exception {
         OneVoter one = new OneVoter(version, new ApplyObserver() {});
         for (long id = 2; id <= 3; id++) {
