@@ -70,6 +70,8 @@ options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=all
 if [ "$java_version" = 25 ]; then
   # A method that the training only saw inlined would be interpreted 20,000 times (HotSpot 25: CompilationPolicy::transition_from_none).
   server_options+=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1)
+  # The thread that frees unused monitors would wake four times a second, and find nothing to do.
+  server_options+=(-XX:AsyncDeflationInterval=5000)
 fi
 if [ -t 1 ]; then
   options+=(-Djangada.terminal=true)

@@ -37,6 +37,12 @@ class LauncherPlatformTest {
     }
 
     @Test
+    void memberLooksForIdleMonitorsOnlyEveryFiveSeconds() {
+        assertThat(launcher.options("etcd")).containsSubsequence("-XX:+UnlockDiagnosticVMOptions",
+                "-XX:AsyncDeflationInterval=5000");
+    }
+
+    @Test
     void javaIsFoundBehindTheShimOfAVersionManager() throws IOException {
         Path jdk = Files.move(launcher.file("runtime"), launcher.file("a managed jdk"));
         launcher.tool("java", "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\" 2>&1"
