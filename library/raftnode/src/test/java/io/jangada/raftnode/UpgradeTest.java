@@ -113,13 +113,13 @@ class UpgradeTest {
         });
         cluster.loops.runFor(Duration.ofMillis(100));
 
-        Bytes later = Bytes.wrap(new byte[]{2, 0, 0});
+        Bytes later = Bytes.wrap(new byte[]{3, 0, 0});
         two.send(GROUP, new Message.AppendRequest(2, 1, 9, Generations.BOOTSTRAP,
                 List.of(new Entry(9, 2, EntryType.NORMAL, later)), 2));
         cluster.loops.runFor(Duration.ofMillis(100));
 
         assertThat(why.get()).isInstanceOf(NewerVersionException.class)
-                .hasMessageContaining("has version 2, but this program knows version 1");
+                .hasMessageContaining("has version 3, but this program knows version 2");
         assertThat(cluster.journal(1).at().index()).isEqualTo(1);
     }
 
