@@ -66,11 +66,13 @@ public final class MemoryStateMachine<R> implements StateMachine<R> {
         return results;
     }
 
-    /** Applies one command for a {@link SessionStateMachine}, which tracks the position itself. */
-    R apply(Bytes command, ApplyContext context) {
-        return state instanceof MemoryState.WithContext<R> own
-                ? own.apply(command, context)
-                : state.apply(command);
+    /** Applies one command for a {@link SessionStateMachine}. */
+    R apply(Command command, ApplyContext context) {
+        R result = state instanceof MemoryState.WithContext<R> own
+                ? own.apply(command.data(), context)
+                : state.apply(command.data());
+        at = new AppliedState(command.id(), at.confState());
+        return result;
     }
 
     void onTimer(String key, ApplyContext context) {

@@ -295,7 +295,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionAnswer<
         context.open(id);
         try {
             return switch (machine) {
-                case MemoryStateMachine<R> memory -> memory.apply(body, context);
+                case MemoryStateMachine<R> memory -> memory.apply(command, context);
                 case StagedStateMachine.WithContext<R> staged -> staged.stage(command, context);
                 case StagedStateMachine<R> staged -> staged.stage(command);
                 default -> machine.apply(List.of(command)).getFirst();

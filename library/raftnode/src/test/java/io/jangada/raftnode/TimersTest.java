@@ -205,6 +205,22 @@ class TimersTest {
                 answered -> assertThat((Long) answered.value()).isLessThan(20_000));
     }
 
+    @Test
+    void machineInsideTheSessionsKnowsItsLastCommand() throws IOException {
+        Reminders program = new Reminders(MEMORY);
+        List<StateMachine<Long>> machines = new ArrayList<>();
+        program.wrapper = machine -> {
+            machines.add(machine);
+            return Reminders.withSessions(machine);
+        };
+
+        long index = program.start().call(1, "nothing");
+
+        try (StateSnapshot state = machines.getFirst().snapshot()) {
+            assertThat(state.at().index()).isEqualTo(index);
+        }
+    }
+
     /* Kotlin's "by" forwards only abstract methods, and a lambda needs exactly one. */
     @Test
     void applyWithoutAContextStaysAbstract() throws NoSuchMethodException {

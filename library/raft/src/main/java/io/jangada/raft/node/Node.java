@@ -316,7 +316,7 @@ public final class Node {
     public void transferLeader(long target, Consumer<? super TransferOutcome> outcome,
             Consumer<? super TransferEnd> end) {
         submit(Request.refusable(core -> {
-            handler.beforeProposals();
+            beforeProposals();
             TransferOutcome begun = core.transferLeader(target);
             if (begun instanceof TransferOutcome.Accepted) {
                 transfers.add(target, end);
@@ -410,7 +410,7 @@ public final class Node {
                 }
                 stepAll();
                 if (!proposals.held().isEmpty()) {
-                    handler.beforeProposals();
+                    beforeProposals();
                 }
                 proposals.proposeAll();
                 handOut();
@@ -442,9 +442,11 @@ public final class Node {
     private void stepAll() {
         while (!batch.messages.isEmpty()) {
             Message message = batch.messages.remove();
-            handler.received(message);
+            if (handler instanceof InputHandler input) {
+                input.received(message);
+            }
             if (message instanceof Message.Propose || message instanceof Message.TransferLeader) {
-                handler.beforeProposals();
+                beforeProposals();
             }
             if (raw.step(message) instanceof StepOutcome.Dropped(DropReason reason)
                     && message instanceof Message.Propose proposed) {
@@ -456,6 +458,12 @@ public final class Node {
         }
         while (!batch.requests.isEmpty()) {
             batch.requests.remove().question().accept(raw);
+        }
+    }
+
+    private void beforeProposals() {
+        if (handler instanceof InputHandler input) {
+            input.beforeProposals();
         }
     }
 

@@ -18,16 +18,6 @@ public interface ReadyHandler {
      */
     void handle(Ready ready);
 
-    /** Learns of a peer's {@code message}, just before the core gets it. Called on the node's loop; must not block. */
-    default void received(Message message) {}
-
-    /**
-     * Learns that the core is about to get proposals or a request to transfer its leadership, from this member or a peer. All of them have
-     * arrived before this call. A leader may now append entries that must precede them, by a direct call of its core. Called on the node's
-     * loop; must not block.
-     */
-    default void beforeProposals() {}
-
     /**
      * Learns that the core has dropped {@code proposed}, which a peer had forwarded. The peer does
      * not know this yet. Called on the node's loop; must not block.

@@ -12,8 +12,8 @@ import io.jangada.raft.model.Bytes;
 import io.jangada.raft.model.ConfChange;
 import io.jangada.raft.model.Message;
 import io.jangada.raft.node.Channels;
+import io.jangada.raft.node.InputHandler;
 import io.jangada.raft.node.NodeStoppedException;
-import io.jangada.raft.node.ReadyHandler;
 import io.jangada.raft.tracker.TrackerConfig;
 import io.jangada.raftnode.AppliedState;
 import io.jangada.raftnode.GroupConfig;
@@ -474,7 +474,7 @@ public final class RunningNode<R> {
     }
 
     /** Connects the core with the parts that are made after it. */
-    private final class CoreOutput implements Executor, ReadyHandler, RaftTracer {
+    private final class CoreOutput implements Executor, InputHandler, RaftTracer {
         @Override
         public void execute(Runnable run) {
             inbox.queueCoreRun(run);

@@ -27,7 +27,7 @@ public final class EntryContext implements ApplyContext {
     public static IllegalArgumentException missing(Object state) {
         return new IllegalArgumentException(state.getClass().getName()
                 + " needs an ApplyContext: pass its state machine directly to a SessionStateMachine,"
-                + " and put any state machine of your own around that one");
+                + " and put any state machine of your own around that one. A decorator of the state must implement WithContext too");
     }
 
     /** The error for a timer that {@code state} cannot take. */
