@@ -89,12 +89,7 @@ final class PageBuilder {
         return new RangePage(keyValues, hasMore);
     }
 
-    /** Whether {@link #page} leaves out a value because the caller does not need it. */
-    boolean skipsValues() {
-        return wantsValues() && found.stream().anyMatch(one -> !one.isWhole() && !lacksValue(one));
-    }
-
     private boolean lacksValue(Present one) {
-        return wantsValues() && !one.isWhole() && options.needsValue().test(one.keyValue());
+        return wantsValues() && !one.isWhole();
     }
 }

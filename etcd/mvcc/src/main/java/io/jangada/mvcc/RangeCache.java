@@ -98,11 +98,7 @@ final class RangeCache {
             countRead(CachedRange.heapBytes(cached.keyValues()));
             return cached;
         }
-        PageBuilder found = state.collect(range, options, pageBytesMax);
-        RangePage page = found.page(state.reader());
-        if (found.skipsValues()) {
-            return page;
-        }
+        RangePage page = state.page(range, options, pageBytesMax);
         ByteString end = page.hasMore()
                 ? KeyRange.single(page.keyValues().getLast().key()).end()
                 : range.end();

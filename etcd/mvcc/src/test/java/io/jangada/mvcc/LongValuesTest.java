@@ -56,31 +56,6 @@ final class LongValuesTest {
     }
 
     @Test
-    void aFilterReadsOnlyTheValuesThatPassIt() {
-        try (MvccStore cached = MvccStore.open(backend, 1 << 20); ReadView view = filled(cached)) {
-            RangeOptions filter = new RangeOptions(0, 0, Content.KEYS_AND_VALUES,
-                    kv -> kv.key().equals(key(1)));
-
-            RangePage filtered = view.page(KeyRange.ALL, filter, 50_000);
-
-            assertThat(backend.historyGets).isOne();
-            assertThat(filtered.keyValues()).filteredOn(kv -> kv.value().equals(value("a")))
-                    .extracting(KeyValue::key).containsExactly(key(1));
-            assertThat(
-                    view.page(KeyRange.ALL, RangeOptions.LATEST.limitedTo(2), 50_000).keyValues())
-                    .as("the cache has not kept the page without values")
-                    .extracting(KeyValue::value).containsExactly(value("a"), value("a"));
-            assertThat(view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000).keyValues())
-                    .hasSameSizeAs(filtered.keyValues());
-        }
-    }
-
-    private static ReadView filled(MvccStore empty) {
-        setAll(empty, "a");
-        return empty.view();
-    }
-
-    @Test
     void hashesLookUpNoKeyAndNoValue() {
         setAll(store, "a");
         setAll(store, "b");

@@ -225,8 +225,7 @@ public final class RangeReader {
 
     private static RangePage page(Source source, RangeRequest request, long limit,
             long bytesMax) {
-        RangeOptions options = new RangeOptions(request.getRevision(), limit, content(request),
-                keyValue -> Selection.passes(request, keyValue));
+        RangeOptions options = new RangeOptions(request.getRevision(), limit, content(request));
         return checked(() -> source.page(range(request), options, bytesMax));
     }
 
