@@ -31,7 +31,7 @@ final class PeerTrials {
     static final Duration RECENT = Duration.ofSeconds(10);
     /** The least time between two rounds, however often callers ask. */
     static final Duration PAUSE = Duration.ofSeconds(1);
-    /** How long a round waits for its trials. A later result still counts. */
+    /** How long a round waits for a trial. The trial then counts as failed until it has a result. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerTrials.class);
@@ -82,7 +82,8 @@ final class PeerTrials {
     private final Clock clock;
     private final Links links;
     private final Map<Link, String> failures = new HashMap<>();
-    private final Set<Link> underWay = new HashSet<>();
+    /** The trials without a result. The future of one is done once it is overdue. */
+    private final Map<Link, CompletableFuture<Void>> underWay = new HashMap<>();
     /** The links whose trial began before the last round, and so perhaps with an older setup. */
     private final Set<Link> outdated = new HashSet<>();
     private Object setup;
@@ -120,7 +121,10 @@ final class PeerTrials {
 
     /** Why the last trial beside {@code link} has failed; empty if it has not. */
     String failure(Link link) {
-        return failures.getOrDefault(link, "");
+        CompletableFuture<Void> trial = underWay.get(link);
+        return failures.getOrDefault(link, trial != null && trial.isDone()
+                ? "no handshake within " + PATIENCE.toMillis() + " ms"
+                : "");
     }
 
     /** The end of a round that begins now, or after the pause. */
@@ -149,24 +153,32 @@ final class PeerTrials {
             isPausing = false;
             maybeBegin();
         }, PAUSE.toNanos());
-        loop.schedule(() -> round.complete(null), PATIENCE.toNanos());
         List<Link> open = links.open();
         failures.keySet().retainAll(open);
-        outdated.addAll(underWay);
+        outdated.addAll(underWay.keySet());
         var _ = CompletableFuture
-                .allOf(open.stream().filter(link -> !underWay.contains(link))
-                        .map(this::tryTwice).toArray(CompletableFuture<?>[]::new))
+                .allOf(open.stream()
+                        .map(link -> underWay.containsKey(link)
+                                ? underWay.get(link)
+                                : tryTwice(link))
+                        .toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> round.complete(null));
     }
 
     /* One failure may be chance, such as a pause of either process. */
     private CompletableFuture<Void> tryTwice(Link link) {
-        underWay.add(link);
-        return links.tryConnection(link.peer())
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        underWay.put(link, settled);
+        loop.schedule(() -> settled.complete(null), PATIENCE.toNanos());
+        var _ = links.tryConnection(link.peer())
                 .thenComposeAsync(failure -> failure.isPresent()
                         ? links.tryConnection(link.peer())
                         : CompletableFuture.completedFuture(failure), loop)
-                .thenAcceptAsync(failure -> ended(link, failure.orElse("")), loop);
+                .thenAcceptAsync(failure -> {
+                    ended(link, failure.orElse(""));
+                    settled.complete(null);
+                }, loop);
+        return settled;
     }
 
     private void ended(Link link, String failure) {

@@ -101,6 +101,19 @@ class PeerTrialsTest {
         assertThat(links.begun).hasSize(1);
     }
 
+    @Test
+    void noRoundEndsWithAnUnfinishedTrialAsAPass() {
+        var _ = trials.nextRound();
+        loops.runFor(PeerTrials.PAUSE.plusMillis(1));
+        CompletableFuture<String> seen = trials.nextRound().thenApply(_ -> trials.failure(FIRST));
+
+        loops.runFor(PeerTrials.PATIENCE);
+        assertThat(seen).isCompletedWithValue("no handshake within 2000 ms");
+
+        end("");
+        assertThat(trials.failure(FIRST)).isEmpty();
+    }
+
     private void run(Duration span) {
         for (long second = 0; second < span.toSeconds(); second++) {
             loops.runFor(Duration.ofSeconds(1));
