@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The reads of the KV service. Each range begins at a random key, so no cache of ranges holds it. Stateless. */
+/** The reads of the KV service. Each range begins at a random key. Stateless. */
 final class ReadFeatures {
     private static final int PAGE_KEYS = 10;
     private static final int VERSIONS = 20;
