@@ -173,7 +173,15 @@ final class JangadaCluster implements Cluster {
 
     @Override
     public int stopFollower() throws IOException, InterruptedException {
-        int follower = (int) leader(UNTYPED).node().status().memberId() % SIZE;
+        RaftNode<SessionAnswer<Long>> leader = leader(UNTYPED).node();
+        // The leader keeps its log for a member that has got a snapshot, until a later snapshot finds that member up to date.
+        var _ = Session.open(leader).join();
+        while (leader.details().followers().stream()
+                .anyMatch(one -> one.match() < leader.status().last().index())) {
+            Thread.sleep(1);
+        }
+        var _ = leader.takeSnapshot().join();
+        int follower = (int) leader.status().memberId() % SIZE;
         requireNonNull(hosts.remove(follower)).close();
         return follower;
     }
