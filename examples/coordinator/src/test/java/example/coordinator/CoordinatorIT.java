@@ -4,6 +4,7 @@ package example.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.jangada.client.AdminException;
 import io.jangada.client.RaftClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +61,7 @@ class CoordinatorIT {
 
             for (String signal : List.of("STOP", "KILL")) {
                 for (List<String> hosts : List.of(LEADER, FOLLOWERS, ALL)) {
-                    client.admin().transferLeadership(Protocol.GROUP, 1);
+                    makeFirstHostLead(client);
                     outage(signal, hosts);
                     passOneTtl(coordinator);
                     assertEquals(List.of(new Lock("printer", "ann", token, TTL)), coordinator.group().read("printer").value(),
@@ -76,6 +77,20 @@ class CoordinatorIT {
             signal("KILL", List.of("bob"));
             coordinator.withLock("printer", this::grown);
             assertEquals(List.of(), coordinator.group().read("printer").value());
+        }
+    }
+
+    /** A transfer times out if a host that has just started is slow. */
+    private static void makeFirstHostLead(RaftClient client) throws Exception {
+        for (int attempt = 1;; attempt++) {
+            try {
+                client.admin().transferLeadership(Protocol.GROUP, 1);
+                return;
+            } catch (AdminException failed) {
+                if (attempt == 5) {
+                    throw failed;
+                }
+            }
         }
     }
 
