@@ -176,8 +176,12 @@ final class JangadaCluster implements Cluster {
         RaftNode<SessionAnswer<Long>> leader = leader(UNTYPED).node();
         // The leader keeps its log for a member that has got a snapshot, until a later snapshot finds that member up to date.
         var _ = Session.open(leader).join();
+        long begunNanos = System.nanoTime();
         while (leader.details().followers().stream()
                 .anyMatch(one -> one.match() < leader.status().last().index())) {
+            if (System.nanoTime() - begunNanos > CALL_TIMEOUT.toNanos()) {
+                throw new IOException("a follower still lags after " + CALL_TIMEOUT);
+            }
             Thread.sleep(1);
         }
         var _ = leader.takeSnapshot().join();
