@@ -2,9 +2,11 @@
 package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
+import io.jangada.harness.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shell blocks of docs/server/backups.md in their order, and the first two of undo.md, on free ports. */
+/** Runs the shell blocks of docs/server/backups.md in their order, and the first four of undo.md, on free ports. */
 @Tag("thorough")
 @Tag("backups")
 class BackupsPageIT {
@@ -27,7 +29,8 @@ class BackupsPageIT {
                 .replace(":12379", ":" + ports.getFirst()).replace(":12380", ":" + ports.getLast());
         Iterator<String> blocks = blocks(page);
         Iterator<String> undo = blocks(Files.readString(Path.of("../../docs/server/undo.md")));
-        try (ServerHere cluster = new ServerHere(folder.resolve("cluster"));
+        Path audit = folder.resolve("audit.log");
+        try (ServerHere cluster = new ServerHere(folder.resolve("cluster"), "--audit-log=" + audit);
                 LoggedProcess backup = terminal(folder, "backup", cluster);
                 LoggedProcess trial = terminal(folder, "trial", cluster);
                 LoggedProcess shell = terminal(folder, "shell", cluster)) {
@@ -42,6 +45,20 @@ class BackupsPageIT {
             assertThat(type(shell, before + undo.next() + undo.next()).exits(0))
                     .contains("revision 3 deleted 1 key", "put back 1 key");
             assertThat(cluster.output("get", "/trial/greeting")).contains("hello");
+
+            String lease = cluster.output("lease", "grant", "600").split(" ", -1)[1];
+            cluster.output("put", "/trial/greeting", "again", "--lease=" + lease);
+            cluster.output("put", "/trial/other", "unrelated");
+            cluster.output("lease", "revoke", lease);
+            Polling.until(audit::toString, Polling.PATIENCE,
+                    () -> assertDoesNotThrow(() -> Files.readString(audit))
+                            .contains("LeaseRevoke"));
+            assertThat(type(shell, undo.next()).exits(0))
+                    .containsSubsequence("KV/Put", "KV/DeleteRange", "\"revision\":3", "KV/Txn",
+                            lease)
+                    .doesNotContain("/trial/other");
+            assertThat(type(shell, "lease=" + lease + "\n" + undo.next()).exits(0))
+                    .contains("Lease/LeaseRevoke").doesNotContain("LeaseGrant");
 
             type(shell, blocks.next()).exits(0);
             assertThat(Program.here("snapshot", "verify", folder.resolve("latest.db").toString())

@@ -8,6 +8,7 @@ import io.jangada.server.EtcdServer;
 import io.jangada.server.config.FlagArguments;
 import io.jangada.server.config.FlagValues;
 import io.jangada.server.config.ServerFlags;
+import io.jangada.server.config.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class ServerHere implements AutoCloseable {
         flags = flags(folder, more);
         FlagValues values = FlagValues.of(FlagArguments.parse(flags), Map.of());
         endpoint = values.text("listen-client-urls");
-        server = EtcdServer.start(ServerFlags.config(values));
+        server = EtcdServer.start(ServerFlags.config(values), ServerOptions.of(values));
         server.ready().get(1, TimeUnit.MINUTES);
     }
 

@@ -31,7 +31,8 @@ final class MetricsReference {
     /** The first pattern that a name begins with decides its section. */
     private static final List<Map.Entry<String, String>> SECTIONS = List.of(
             Map.entry("Health", "\\w+_server_health"),
-            Map.entry("Requests", "grpc_|etcd_network_client|etcd_server_(request|range|client)"),
+            Map.entry("Requests",
+                    "grpc_|jangada_audit|etcd_network_client|etcd_server_(request|range|client)"),
             Map.entry("Load", "jangada_scheduler"),
             Map.entry("Disk", "\\w+_disk_|etcd_mvcc_db|etcd_server_quota"),
             Map.entry("Raft and the cluster", "(etcd|jangada)_(server|cluster)"),

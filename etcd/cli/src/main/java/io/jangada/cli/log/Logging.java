@@ -16,6 +16,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.spi.ContextAware;
 import io.jangada.server.config.LogRotation;
+import io.jangada.server.internal.logfiles.Backups;
 import io.jangada.server.internal.text.FileErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -26,10 +27,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
@@ -198,7 +196,7 @@ public final class Logging {
 
     private static FileAppender<String> rotated(String path, LogRotation rotation) {
         RotationPolicy policy = new RotationPolicy(path, rotation, InstantSource.system(),
-                cleaner());
+                Backups.newCleaner());
         var appender = new RollingFileAppender<String>();
         // Must come first: without a context, the appender prints its own messages.
         appender.setContext((LoggerContext) LoggerFactory.getILoggerFactory());
@@ -206,13 +204,6 @@ public final class Logging {
         appender.setRollingPolicy(policy);
         appender.setTriggeringPolicy(policy);
         return appender;
-    }
-
-    /* One waiting task is enough: it also does the work of later ones, which are discarded. */
-    private static Executor cleaner() {
-        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1),
-                Thread.ofPlatform().daemon().name("log-clean-up").factory(),
-                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private static Layout<ILoggingEvent> layout(String format) {

@@ -7,6 +7,7 @@ import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.TriggeringPolicyBase;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
 import io.jangada.server.config.LogRotation;
+import io.jangada.server.internal.logfiles.Backups;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -110,7 +110,7 @@ public final class FlagTable {
             log-outputs | string | default | used | Comma-separated log destinations: default (stderr), stderr, stdout or files.
             log-level | string | info | used | Lowest level to log: debug, info, warn, error, panic or fatal.
             log-format | string | json | used | Format of log lines: json, or console for plain text.
-            enable-log-rotation | bool | false | used | Enables log rotation. Exactly one of the --log-outputs must be a file.
+            enable-log-rotation | bool | false | used | Enables log rotation. Exactly one of the --log-outputs must be a file, or none if --audit-log is a file.
             log-rotation-config-json | string | {"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false} | used | Log rotation settings. The file is rotated when it reaches maxsize MiB. Rotated files are kept for maxage days, up to maxbackups files; 0 means no limit. With localtime, file names use local time instead of UTC; with compress, rotated files are gzipped.
             warning-unary-request-duration | duration | 300ms | used | If a unary request takes longer than this, the member logs a warning and keeps a trace of the request's steps.
             # Distributed tracing
@@ -135,6 +135,8 @@ public final class FlagTable {
             force-new-cluster | bool | false | used | Forces a single-member cluster, keeping this member's data and IDs. Every start with this flag removes all other members.
             unsafe-no-fsync | bool | false | ignored | Jangada always fsyncs its write-ahead log
             # Only in Jangada
+            audit-log | string | | used | Writes a JSON line for each write, login, administrative call and denial to this output: stdout, stderr or a file. --enable-log-rotation also rotates this file.
+            audit-log-reads | bool | false | used | Adds a line for each read to --audit-log.
             bootstrap-with-majority | string | | used | Lets a new data directory vote before all initial members have responded. The value is the directory's ID, which the waiting member logs, or a comma-separated list of such IDs. The flag has no effect on any other directory.
             console | string | read-only | used | Mode of the web console at /console on the client port: off, read-only or on. With --console=on, you can also edit keys, leases and users.
             console-cert-auth | bool | false | used | Authenticates web console users by their browser's client certificate; requires --client-cert-auth. Leave it off behind a proxy that presents its own certificate.

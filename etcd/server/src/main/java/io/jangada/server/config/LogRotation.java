@@ -52,18 +52,23 @@ public record LogRotation(int megabytesMax, int ageDaysMax, int backupsMax, bool
     /**
      * Parses {@code flags}; empty without rotation.
      *
-     * @throws ConfigException if the log does not go to exactly one file, or the JSON is malformed
+     * @throws ConfigException if the log goes to several files, if neither it nor the audit log goes to a file, or if the JSON is malformed
      */
     public static Optional<LogRotation> of(FlagValues flags) throws ConfigException {
         if (!flags.bool("enable-log-rotation")) {
             return Optional.empty();
         }
-        long files = outputs(flags).stream().filter(output -> !NO_FILES.contains(output)).count();
-        if (files != 1) {
+        long files = outputs(flags).stream().filter(LogRotation::isFile).count();
+        if (files > 1 || (files == 0 && !isFile(flags.text("audit-log")))) {
             throw new ConfigException("--enable-log-rotation: --log-outputs requires a single file"
                     + " path, but names " + files + " files");
         }
         return Optional.of(parse(flags.text("log-rotation-config-json")));
+    }
+
+    /** Whether {@code output} names a file. */
+    static boolean isFile(String output) {
+        return !output.isEmpty() && !NO_FILES.contains(output);
     }
 
     /* As in Go, names may be in upper or lower case, and unknown ones are ignored. */

@@ -2,9 +2,11 @@
 package io.jangada.server.config;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a member beside its {@link ServerConfig}. That record cannot get more components without breaking its users; this class can
@@ -13,7 +15,7 @@ import java.util.stream.Stream;
 public final class ServerOptions {
     /** The defaults of the flags. */
     public static final ServerOptions DEFAULT = new ServerOptions(1L << 30, Duration.ZERO, false,
-            Set.of());
+            Set.of(), null);
 
     /** The interval with the gate LeaseCheckpoint (etcd: defaultLeaseCheckpointInterval). */
     private static final Duration GATE_INTERVAL = Duration.ofMinutes(5);
@@ -24,13 +26,16 @@ public final class ServerOptions {
     private final Duration leaseCheckpointInterval;
     private final boolean consoleCertAuth;
     private final Set<String> bootstrapWithMajority;
+    private final @Nullable AuditConfig auditLog;
 
     private ServerOptions(long walBytesMax, Duration leaseCheckpointInterval,
-            boolean consoleCertAuth, Set<String> bootstrapWithMajority) {
+            boolean consoleCertAuth, Set<String> bootstrapWithMajority,
+            @Nullable AuditConfig auditLog) {
         this.walBytesMax = walBytesMax;
         this.leaseCheckpointInterval = leaseCheckpointInterval;
         this.consoleCertAuth = consoleCertAuth;
         this.bootstrapWithMajority = bootstrapWithMajority;
+        this.auditLog = auditLog;
     }
 
     /**
@@ -41,7 +46,8 @@ public final class ServerOptions {
     public static ServerOptions of(FlagValues flags) throws ConfigException {
         boolean hasCheckpoints = flags.bool("experimental-enable-lease-checkpoint")
                 || FeatureGates.parse(flags.text("feature-gates")).isOn("LeaseCheckpoint");
-        return DEFAULT.withWalBytesMax(flags.number("max-wal-bytes"))
+        return AuditConfig.of(flags).map(DEFAULT::withAuditLog).orElse(DEFAULT)
+                .withWalBytesMax(flags.number("max-wal-bytes"))
                 .withLeaseCheckpointInterval(hasCheckpoints ? GATE_INTERVAL : Duration.ZERO)
                 .withConsoleCertAuth(flags.bool("console-cert-auth"))
                 .withBootstrapWithMajority(
@@ -69,7 +75,7 @@ public final class ServerOptions {
             throw new ConfigException("--max-wal-bytes is " + value + ", must be at least 0");
         }
         return new ServerOptions(value, leaseCheckpointInterval, consoleCertAuth,
-                bootstrapWithMajority);
+                bootstrapWithMajority, auditLog);
     }
 
     /**
@@ -91,7 +97,8 @@ public final class ServerOptions {
             throw new ConfigException("the lease checkpoint interval is " + value
                     + ", must be 0 or between one second and one day");
         }
-        return new ServerOptions(walBytesMax, value, consoleCertAuth, bootstrapWithMajority);
+        return new ServerOptions(walBytesMax, value, consoleCertAuth, bootstrapWithMajority,
+                auditLog);
     }
 
     /**
@@ -105,7 +112,7 @@ public final class ServerOptions {
     /** These options with another {@link #consoleCertAuth}. */
     public ServerOptions withConsoleCertAuth(boolean value) {
         return new ServerOptions(walBytesMax, leaseCheckpointInterval, value,
-                bootstrapWithMajority);
+                bootstrapWithMajority, auditLog);
     }
 
     /**
@@ -130,6 +137,17 @@ public final class ServerOptions {
             }
         }
         return new ServerOptions(walBytesMax, leaseCheckpointInterval, consoleCertAuth,
-                Set.copyOf(value));
+                Set.copyOf(value), auditLog);
+    }
+
+    /** The member's audit log: {@code --audit-log}. Default: none. */
+    public Optional<AuditConfig> auditLog() {
+        return Optional.ofNullable(auditLog);
+    }
+
+    /** These options with another {@link #auditLog}. */
+    public ServerOptions withAuditLog(AuditConfig value) {
+        return new ServerOptions(walBytesMax, leaseCheckpointInterval, consoleCertAuth,
+                bootstrapWithMajority, value);
     }
 }

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.EventQueue;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.Timing;
@@ -28,6 +29,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Admission admission;
     private final Permit permit;
     private final Timing timing;
+    private final Audit audit;
     private final boolean requiresLeader;
     private final EventQueue events = new EventQueue(this::failed);
     /* These three are written while the call starts, before another thread can end it. */
@@ -38,11 +40,12 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private volatile boolean isClosed;
 
     AdmittedCall(ServerCall<A, B> call, Metadata headers, Admission admission, Permit permit,
-            Timing timing) {
+            Timing timing, Audit audit) {
         super(call);
         this.admission = admission;
         this.permit = permit;
         this.timing = timing;
+        this.audit = audit;
         requiresLeader = isStream() && Admission.requiresLeader(headers);
     }
 
@@ -124,6 +127,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         permit.refusalOfResponse(response).ifPresent(this::end);
         synchronized (this) {
             if (!isClosed) {
+                audit.sent(response);
                 super.sendMessage(response);
                 timing.sent(response);
             }
@@ -140,7 +144,9 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
             return false;
         }
         isClosed = true;
-        timing.close(delegate(), isStream() ? status : admission.finalStatus(status), trailers);
+        Status last = isStream() ? status : admission.finalStatus(status);
+        audit.closed(last);
+        timing.close(delegate(), last, trailers);
         return true;
     }
 
@@ -158,6 +164,7 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
             if (refusal == null) {
                 events.run(() -> checkOnceAwake(request));
             } else {
+                audit.received(request);
                 close(refusal, new Metadata());
             }
         }
@@ -173,8 +180,10 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
         }
 
         private void check(A request) {
+            audit.received(request);
             permit.check(request, events, () -> {
                 if (!isClosed) {
+                    audit.served();
                     to.onMessage(request);
                 }
             }, AdmittedCall.this::end);
@@ -196,7 +205,10 @@ final class AdmittedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
         @Override
         public void onCancel() {
-            last(to::onCancel);
+            last(() -> {
+                audit.cancelled();
+                to.onCancel();
+            });
         }
 
         @Override

@@ -55,6 +55,8 @@ public final class CallPermit implements Permit {
     private Need need = NOTHING;
     private @Nullable AuthState decidedBy;
     private @Nullable EtcdError refusalInStream;
+    /** The user of the last request, permitted or not; null if no decision has looked at the credential. */
+    private @Nullable String user;
 
     private CallPermit(AccessControl access, Barrier barrier, ApiMethod method, MethodType type,
             Credential credential, Supplier<String> address) {
@@ -83,6 +85,18 @@ public final class CallPermit implements Permit {
     @Override
     public Caller caller() {
         return caller;
+    }
+
+    @Override
+    public synchronized String user() {
+        if (user != null) {
+            return user;
+        }
+        AuthState state = access.state();
+        return state.enabled()
+                && access.resolve(credential, state) instanceof Tokens.Known(Caller known)
+                        ? known.user()
+                        : "";
     }
 
     @Override
@@ -204,9 +218,14 @@ public final class CallPermit implements Permit {
 
     private synchronized void permitted(Caller known, Need needed, AuthState state) {
         caller = known;
+        user = state.enabled() && needed instanceof Need.Nothing ? null : known.user();
         need = needed;
         decidedBy = state;
         refusalInStream = null;
+    }
+
+    private synchronized void refused(Caller known) {
+        user = known.user();
     }
 
     private synchronized void show(Caller shown, @Nullable EtcdError error) {
@@ -221,6 +240,7 @@ public final class CallPermit implements Permit {
         private final Runnable pass;
         private final Consumer<EtcdError> end;
         private boolean hasWaited;
+        private Caller named = Caller.ANONYMOUS;
 
         Check(MessageLite request, EventQueue events, Runnable pass, Consumer<EtcdError> end) {
             this.request = request;
@@ -261,6 +281,7 @@ public final class CallPermit implements Permit {
         }
 
         private void decideFor(Caller known, Need needed, AuthState state) {
+            named = known;
             EtcdError refusal = access.refusal(state, known, needed).orElse(null);
             if (refusal == null && !hasWaited && needsCurrentToken(needed)) {
                 catchUp();
@@ -312,6 +333,7 @@ public final class CallPermit implements Permit {
         }
 
         private void refuse(EtcdError error) {
+            refused(named);
             if (method.checked() == Checked.IN_STREAM) {
                 Caller before = caller;
                 show(Caller.ANONYMOUS, error);

@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Handler;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.RequestContext;
@@ -19,7 +20,7 @@ import io.jangada.server.internal.methods.MethodTable;
  * Thread-safe.
  */
 public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source timings,
-        OpenStreams streams) {
+        Audit.Source audits, OpenStreams streams) {
     /** The same service, behind this door. */
     public ServerServiceDefinition guard(ServerServiceDefinition service) {
         var guarded = ServerServiceDefinition.builder(service.getServiceDescriptor());
@@ -39,18 +40,20 @@ public record FrontDoor(MemberState member, Permit.Source permits, Timing.Source
         ApiMethod method = MethodTable.of(call.getMethodDescriptor());
         Timing timing = timings.of(method, call, headers);
         Permit permit = permits.of(method, call, headers, timing);
+        Audit audit = audits.of(method, call, permit, arrived.ticket());
         Admission admission = new Admission(member, method, headers);
         Status refusal = admission.refusalOfCall(headers);
         if (refusal == null) {
             refusal = permit.refusalOfCall().map(EtcdError::status).orElse(null);
         }
         if (refusal != null) {
+            audit.closed(refusal);
             timing.close(call, refusal, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        var admitted = new AdmittedCall<>(call, headers, admission, permit, timing);
+        var admitted = new AdmittedCall<>(call, headers, admission, permit, timing, audit);
         boolean waits = method.checked() == ApiMethod.Checked.WAITING;
-        RequestContext context = arrived.admitted(permit, timing, admission);
+        RequestContext context = arrived.admitted(permit, timing, admission, audit);
         var events = admitted.deliverTo(service
                 .start(waits ? context.withDrain(admitted.newDrain()) : context, admitted,
                         headers));

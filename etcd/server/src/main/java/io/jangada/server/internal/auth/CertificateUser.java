@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.jangada.network.tls.CertificateNames;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -13,6 +14,9 @@ import javax.net.ssl.SSLSession;
 /** The common name in a client's certificate, as an attribute of the connection. Pure functions, for any thread. */
 public final class CertificateUser {
     private static final Attributes.Key<String> KEY = Attributes.Key.create("certificate-user");
+    /** For a call of the JSON API, where the name is no user. */
+    private static final Attributes.Key<String> OF_GATEWAY = Attributes.Key
+            .create("gateway-certificate");
 
     private CertificateUser() {}
 
@@ -31,6 +35,18 @@ public final class CertificateUser {
         } catch (SSLPeerUnverifiedException _) {
             return Optional.empty();
         }
+    }
+
+    /** Adds the name for a call of the JSON API. Only {@link #shownBy} returns it. */
+    public static Attributes addForGateway(Attributes attributes, String name) {
+        return attributes.toBuilder().set(OF_GATEWAY, name).build();
+    }
+
+    /** The name in the client's certificate, whether or not it may name a user; empty without a certificate. */
+    public static String shownBy(ServerCall<?, ?> call) {
+        Attributes attributes = call.getAttributes();
+        String name = attributes.get(KEY);
+        return name != null ? name : Objects.requireNonNullElse(attributes.get(OF_GATEWAY), "");
     }
 
     /** The name for the connection of {@code call}; empty for a call within the process. */

@@ -22,6 +22,11 @@ public interface Permit {
     /** The caller of the latest request. */
     Caller caller();
 
+    /** The user that the call's credential names, even if the member has denied the call. Empty without a valid credential. */
+    default String user() {
+        return caller().user();
+    }
+
     /** That caller, at the newest revision of users and roles for which its credential is valid. */
     default Caller renewedCaller() {
         return caller();

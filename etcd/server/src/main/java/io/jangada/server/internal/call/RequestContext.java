@@ -6,7 +6,7 @@ import io.jangada.server.internal.scheduler.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that belongs to one call besides its messages. The transport creates it, the front door adds the permit, the timing and the gate, and
+ * All that belongs to one call besides its messages. The transport creates it, the front door adds the permit, the timing, the gate and the audit, and
  * the services pass it on as an argument. Any thread may use it. The permit changes with each request of a stream.
  *
  * @param lifetime is cancelled when the call is over: answered, cancelled, or past its deadline
@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param permit knows the caller
  * @param timing has the trace
  * @param gate may refuse linearizable reads
+ * @param audit learns of the call's proposals
  * @param drain is cancelled when the member begins a clean stop; only for calls that wait in a queue
  */
 public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport,
-        Permit permit, Timing timing, ReadGate gate, Context drain) {
+        Permit permit, Timing timing, ReadGate gate, Audit audit, Context drain) {
 
     /** For work without a client. */
     public static final RequestContext NONE = new RequestContext(Context.ROOT, Ticket.UNSCHEDULED,
@@ -26,22 +27,24 @@ public record RequestContext(Context lifetime, Ticket ticket, @Nullable CallTran
 
     /** The context of a call that has not passed the front door yet. */
     public RequestContext(Context lifetime, Ticket ticket, @Nullable CallTransport transport) {
-        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, ReadGate.OPEN, Context.ROOT);
+        this(lifetime, ticket, transport, Permit.NONE, Timing.NONE, ReadGate.OPEN, Audit.NONE,
+                Context.ROOT);
     }
 
     /** The context of the call behind the front door. */
-    public RequestContext admitted(Permit given, Timing begun, ReadGate reads) {
-        return new RequestContext(lifetime, ticket, transport, given, begun, reads, drain);
+    public RequestContext admitted(Permit given, Timing begun, ReadGate reads, Audit follower) {
+        return new RequestContext(lifetime, ticket, transport, given, begun, reads, follower,
+                drain);
     }
 
     /** This context with another {@link #drain}. */
     public RequestContext withDrain(Context value) {
-        return new RequestContext(lifetime, ticket, transport, permit, timing, gate, value);
+        return new RequestContext(lifetime, ticket, transport, permit, timing, gate, audit, value);
     }
 
     /** For work that a call waits for before it has a caller. */
     public static RequestContext timedBy(Timing timing) {
-        return NONE.admitted(Permit.NONE, timing, ReadGate.OPEN);
+        return NONE.admitted(Permit.NONE, timing, ReadGate.OPEN, Audit.NONE);
     }
 
     /** The cache misses of the call's connection. */

@@ -10,6 +10,7 @@ import io.jangada.raftnode.internal.GroupInternals;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.Versions;
+import io.jangada.server.internal.audit.Remote;
 import io.jangada.server.internal.auth.AccessControl;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.error.EtcdError;
@@ -139,7 +140,7 @@ public final class Console {
      *
      * @param headers identify the caller, like the headers of a call
      */
-    public void answer(String question, Metadata headers, Answer answer) {
+    public void answer(String question, Metadata headers, Remote client, Answer answer) {
         if (question.equals("about")) {
             answer.json(about());
             return;
@@ -151,6 +152,10 @@ public final class Console {
             return;
         }
         open.access.identify(headers, caller -> {
+            if (question.startsWith(CLIENTS) && !open.access.isRoot(caller)) {
+                refuse(client, caller, EtcdError.PERMISSION_DENIED, answer);
+                return;
+            }
             switch (question) {
                 case "member" -> send(open.member.get(), answer);
                 case "cluster" -> send(open.cluster.get(), answer);
@@ -158,8 +163,8 @@ public final class Console {
                 case "election" -> send(open.election.get(), answer);
                 default -> {
                     if (question.startsWith(CLIENTS)) {
-                        answerOnClients(question.substring(CLIENTS.length()),
-                                open.access.isRoot(caller), answer);
+                        clients.apply(question.substring(CLIENTS.length()))
+                                .ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
                     } else {
                         requests(open, caller).flatMap(shown -> shown.answer(question))
                                 .ifPresentOrElse(coming -> send(coming, answer),
@@ -167,15 +172,13 @@ public final class Console {
                     }
                 }
             }
-        }, refusal -> answer.failed(refusal.status()));
+        }, refusal -> refuse(client, Caller.ANONYMOUS, refusal, answer));
     }
 
-    private void answerOnClients(String question, boolean isRoot, Answer answer) {
-        if (isRoot) {
-            clients.apply(question).ifPresentOrElse(answer::json, () -> answer.failed(NOT_FOUND));
-        } else {
-            answer.failed(EtcdError.PERMISSION_DENIED.status());
-        }
+    private void refuse(Remote client, Caller caller, EtcdError error, Answer answer) {
+        Optional.ofNullable(figures).flatMap(own -> own.member().auditLog())
+                .ifPresent(log -> log.consoleRefused(client, caller.user(), error));
+        answer.failed(error.status());
     }
 
     /* A page cannot read the name in the browser's certificate. Without users, the name is empty. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lease;
 
+import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseRevokeRequest;
 import io.jangada.api.etcd.LeaseRevokeResponse;
 import io.jangada.mvcc.LeaseClock;
@@ -9,6 +10,8 @@ import io.jangada.mvcc.backend.BackendException;
 import io.jangada.raft.model.Bytes;
 import io.jangada.raftnode.ProposalResult;
 import io.jangada.server.internal.apply.ApplyResult;
+import io.jangada.server.internal.call.Audit;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.kv.RevocationAdmission;
 import io.jangada.server.internal.member.LocalMember;
 import java.util.LinkedHashSet;
@@ -114,19 +117,37 @@ final class Expiry {
     /* If an entry fails, the clock reports its lease again after a while. */
     private CompletableFuture<?> propose(long lease, long grantIndexMax) {
         CompletableFuture<Boolean> hasMore = new CompletableFuture<>();
-        RevocationAdmission.nextEntry(member,
-                term.newEntry(grantIndexMax)
-                        .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease)).build(),
-                next -> {
-                    var _ = member.node().propose(Bytes.wrap(next.toByteArray()))
-                            .whenComplete(
-                                    (result, _) -> hasMore.complete(takeResult(result)));
-                }, _ -> hasMore.complete(false));
+        InternalRaftRequest revocation = term.newEntry(grantIndexMax)
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease)).build();
+        RevocationAdmission.nextEntry(member, revocation, next -> {
+            Audit audit = member.auditOfOwn(revocation);
+            audit.proposed(next);
+            var _ = member.node().propose(Bytes.wrap(next.toByteArray()))
+                    .whenComplete((result, _) -> {
+                        report(result, audit);
+                        hasMore.complete(takeResult(result));
+                    });
+        }, _ -> hasMore.complete(false));
         return hasMore.thenAccept(more -> term.loop().execute(() -> {
             if (queue.remove(lease) && more) {
                 queue.add(lease);
             }
         }));
+    }
+
+    private static void report(@Nullable ProposalResult<ApplyResult> result, Audit audit) {
+        switch (result) {
+            case ProposalResult.Applied<ApplyResult> entry -> {
+                switch (entry.result()) {
+                    case ApplyResult.Done done -> audit.applied(done.response(), done.revision());
+                    case ApplyResult.Rejected(EtcdError error) -> audit.failed(error);
+                }
+            }
+            case ProposalResult.Refused<ApplyResult> _ -> audit.failed(EtcdError.NOT_LEADER);
+            case ProposalResult.Unknown<ApplyResult> _ -> audit.failed(EtcdError.TIMEOUT);
+            case null -> audit.failed(EtcdError.STOPPED);
+        }
+        audit.settled();
     }
 
     /** Returns whether the entry has deleted only a part of its lease. Any thread. */

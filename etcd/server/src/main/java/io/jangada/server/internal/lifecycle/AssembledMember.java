@@ -3,18 +3,23 @@ package io.jangada.server.internal.lifecycle;
 
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.StartException;
+import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
+import io.jangada.server.internal.audit.AuditLog;
+import io.jangada.server.internal.audit.LineWriter;
 import io.jangada.server.internal.auth.JwtTokens;
 import io.jangada.server.internal.auth.SimpleTokens;
 import io.jangada.server.internal.auth.Tokens;
 import io.jangada.server.internal.lease.LeaseKeeper;
+import io.jangada.server.internal.logfiles.LineOutput;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.ports.ClientPorts;
 import io.jangada.server.internal.ports.PeerKeys;
 import io.jangada.server.internal.scheduler.Scheduler;
+import io.jangada.server.internal.text.FileErrors;
 import io.jangada.server.internal.text.StartErrors;
 import io.jangada.server.internal.trace.Sampler;
 import java.io.IOException;
@@ -79,11 +84,32 @@ public final class AssembledMember {
         clientPorts = ports.clients();
         PeerKeys peerKeys = shared.tls().peers();
         Tokens tokens = tokens(); // Before entries are applied, since some of them store tokens.
+        Optional<AuditLog> audit = openAuditLog(); // Before the data, so that it closes last.
         OpenData data = new OpenData(shared, peerKeys);
         host = data.host();
-        StartedGroup group = StartedGroup.start(shared, data, leases);
+        StartedGroup group = StartedGroup.start(shared, data, leases, audit.orElse(null));
         ClientServices.Parts parts = new ServiceWiring(shared, ports, group).wire(tokens, sampler);
         new Serving(shared, ports, group, parts).start();
+    }
+
+    private Optional<AuditLog> openAuditLog() throws StartException {
+        AuditConfig audit = shared.options().auditLog().orElse(null);
+        if (audit == null) {
+            return Optional.empty();
+        }
+        Platform platform = shared.platform();
+        LineOutput output;
+        try {
+            output = platform.openAuditLog(audit);
+        } catch (IOException failed) {
+            throw new StartException("--audit-log: " + audit.output() + " cannot be written: "
+                    + FileErrors.message(failed), failed);
+        }
+        var writer = new LineWriter(config.name(), output,
+                platform.workers().lastingLoop("audit-" + config.name(), ending::failed),
+                platform.wallClock());
+        return Optional.of(shared.teardown().ownAuditLog(new AuditLog(writer,
+                audit.includesReads(), name -> shared.auth().state().user(name).isPresent())));
     }
 
     private Tokens tokens() throws StartException {

@@ -20,6 +20,7 @@ import io.jangada.server.internal.auth.CertificateUser;
 import io.jangada.server.internal.auth.ConsoleCertificate;
 import io.jangada.server.internal.auth.Passwords;
 import io.jangada.server.internal.auth.Tokens;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.RequestContext;
 import io.jangada.server.internal.cluster.Origin;
@@ -140,7 +141,8 @@ final class ClientServices implements AutoCloseable {
                 timing -> (caughtUp, failed) -> member
                         .readIndex(RequestContext.timedBy(timing), caughtUp, failed),
                 commonName(member.config()));
-        return new FrontDoor(state, permits, timer, streams);
+        return new FrontDoor(state, permits, timer,
+                member.auditLog().<Audit.Source>map(log -> log).orElse(Audit.Source.OFF), streams);
     }
 
     private static Function<ServerCall<?, ?>, Optional<String>> commonName(ServerConfig config) {

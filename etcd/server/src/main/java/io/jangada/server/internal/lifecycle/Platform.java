@@ -2,7 +2,9 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.server.StartException;
+import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.ConfigException;
+import io.jangada.server.internal.logfiles.LineOutput;
 import io.jangada.server.internal.ports.ClientPorts;
 import io.jangada.server.internal.ports.PeerKeys;
 import io.jangada.server.internal.sizes.Sizes;
@@ -38,6 +40,9 @@ public interface Platform {
 
     /** Locks the member's data directory. A first start may ask other members for its identity, with {@code peerKeys}. */
     MemberHome openHome(PeerKeys peerKeys) throws StartException, IOException;
+
+    /** Opens the output of the audit log. */
+    LineOutput openAuditLog(AuditConfig audit) throws IOException;
 
     /** Prepares the process for its first request. */
     void warmUp();

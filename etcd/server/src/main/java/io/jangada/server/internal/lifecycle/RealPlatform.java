@@ -4,10 +4,12 @@ package io.jangada.server.internal.lifecycle;
 import io.jangada.mvcc.rocksdb.RocksBackend;
 import io.jangada.network.Network;
 import io.jangada.server.StartException;
+import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerUrl;
 import io.jangada.server.internal.datadir.DataDirectory;
+import io.jangada.server.internal.logfiles.LineOutput;
 import io.jangada.server.internal.ports.ClientPorts;
 import io.jangada.server.internal.ports.Listening;
 import io.jangada.server.internal.ports.PeerKeys;
@@ -89,6 +91,11 @@ public final class RealPlatform implements Platform {
     @Override
     public MemberHome openHome(PeerKeys peerKeys) throws StartException, IOException {
         return new FileHome(config, workers, peerKeys, wires);
+    }
+
+    @Override
+    public LineOutput openAuditLog(AuditConfig audit) throws IOException {
+        return LineOutput.open(audit, wallClock());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.jangada.server.internal.apply.Applier;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.apply.EntryMemory;
 import io.jangada.server.internal.apply.TimedMachine;
+import io.jangada.server.internal.audit.AuditLog;
 import io.jangada.server.internal.cluster.ClusterVersion;
 import io.jangada.server.internal.cluster.IntendedVoters;
 import io.jangada.server.internal.corruption.CorruptionChecker;
@@ -21,13 +22,16 @@ import io.jangada.server.internal.health.MissingFounders;
 import io.jangada.server.internal.lease.LeaseKeeper;
 import io.jangada.server.internal.member.LocalMember;
 import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The third step of a start: the Raft group, and the work that a member does without clients. For the starting thread. */
 record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper leases,
         CorruptionChecker corruption, ClusterVersion version) {
 
     /** Starts the group. The member applies entries from now on. */
-    static StartedGroup start(SharedParts shared, OpenData data, LeaseKeeper leases)
+    static StartedGroup start(SharedParts shared, OpenData data, LeaseKeeper leases,
+            @Nullable AuditLog audit)
             throws StartException, IOException {
         ServerConfig config = shared.config();
         ServerThreads threads = shared.threads();
@@ -42,6 +46,7 @@ record StartedGroup(OpenData data, LocalMember member, WatchHub hub, LeaseKeeper
                 new LargeEntries(EntryMemory.ofHeap(shared.platform().sizes()),
                         data::mayStartOver));
         LocalMember member = startMember(shared, data, effects);
+        Optional.ofNullable(audit).ifPresent(member::auditTo);
         StartedGroup group = new StartedGroup(data, member, hub, leases, corruption,
                 ClusterVersion.of(member, shared.platform().tuning().stateVersion(),
                         data.host()::version));

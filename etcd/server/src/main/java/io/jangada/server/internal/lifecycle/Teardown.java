@@ -2,6 +2,7 @@
 package io.jangada.server.internal.lifecycle;
 
 import io.jangada.raftnode.RaftHost;
+import io.jangada.server.internal.audit.AuditLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Teardown {
     private static final Logger LOGGER = LoggerFactory.getLogger(Teardown.class);
+    private static final Duration AUDIT_LOG_MAX = Duration.ofSeconds(2);
 
     private final Workers workers;
     private final Deque<Part> opened = new ArrayDeque<>();
@@ -56,6 +58,17 @@ final class Teardown {
     synchronized <T extends AutoCloseable> T ownData(T part) {
         add(data, atOnce(part));
         return part;
+    }
+
+    /** Like {@link #ownData}, for the audit log. Its disk may hang, so the stop waits for it only briefly. */
+    synchronized AuditLog ownAuditLog(AuditLog log) {
+        add(data, () -> workers.await(log.close(), AUDIT_LOG_MAX).thenAccept(isInTime -> {
+            if (!isInTime) {
+                LOGGER.error("the audit log's output did not take the last lines in time, so they"
+                        + " may be lost count={}", log.waitingCount());
+            }
+        }));
+        return log;
     }
 
     private static Part atOnce(AutoCloseable part) {

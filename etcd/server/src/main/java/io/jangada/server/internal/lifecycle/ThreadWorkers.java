@@ -65,6 +65,11 @@ final class ThreadWorkers implements Workers {
     }
 
     @Override
+    public EventLoop lastingLoop(String name, Consumer<Throwable> failed) {
+        return loops.loop(name, failed);
+    }
+
+    @Override
     public Executor background() {
         return loops.background();
     }

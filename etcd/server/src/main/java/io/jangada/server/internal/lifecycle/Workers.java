@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import io.jangada.raftnode.EventLoop;
 import io.jangada.raftnode.EventLoops;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.server.internal.auth.Passwords;
@@ -8,6 +9,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Runs the tasks of one member, on threads or in virtual time.
@@ -30,6 +32,9 @@ public interface Workers extends EventLoops {
 
     /** Runs the stop of a member that ends by itself, apart from its loops. */
     Executor stopper();
+
+    /** Creates a loop that may block, and that outlives {@link #end}. The caller closes it. */
+    EventLoop lastingLoop(String name, Consumer<Throwable> failed);
 
     /** Waits for {@code event}, but no longer than {@code max}. The result is false if the time ran out. */
     CompletableFuture<Boolean> await(CompletableFuture<?> event, Duration max);

@@ -18,14 +18,18 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.apply.EntryMemory;
 import io.jangada.server.internal.apply.Members;
+import io.jangada.server.internal.audit.AuditLog;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.call.RequestContext;
 import io.jangada.server.internal.call.Timing;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.sizes.Sizes;
 import io.jangada.server.internal.trace.RequestTrace.Way;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This member, as the services see it. They look up its parts here, and pass proposals and linearizable reads to its Raft group.
@@ -54,6 +58,8 @@ public final class LocalMember {
     private final Backlog usual;
     private final Backlog withPriority = new Backlog(PRIORITY_APPLY_GAP_MAX, Long.MAX_VALUE);
     private final ReadPermits permits;
+    /** The starting thread writes it once, before the member proposes anything; any thread reads it. */
+    private volatile @Nullable AuditLog auditLog;
 
     /** A request on its way into the log. It arrived in {@code term}, at {@code begunNanos}. */
     private record Proposal(Bytes command, long term, long begunNanos, Caller caller,
@@ -100,6 +106,22 @@ public final class LocalMember {
         this.usual = new Backlog(APPLY_GAP_MAX,
                 2 * sizes.pendingWritesBytes() + config.maxRequestBytes());
         this.permits = new ReadPermits(node, clock, tracer);
+    }
+
+    /** Gives the member an audit log. Call it once, before the member serves. */
+    public void auditTo(AuditLog log) {
+        auditLog = log;
+    }
+
+    /** The audit log; empty if the member has none. */
+    public Optional<AuditLog> auditLog() {
+        return Optional.ofNullable(auditLog);
+    }
+
+    /** The audit for an {@code entry} that the member proposes by itself. */
+    public Audit auditOfOwn(InternalRaftRequest entry) {
+        AuditLog log = auditLog;
+        return log == null ? Audit.NONE : log.ofOwn(entry);
     }
 
     /** The member's configuration. */
@@ -191,14 +213,16 @@ public final class LocalMember {
                 .setRevision(revision).setRaftTerm(node.status().term()).build();
     }
 
-    /** Proposes {@code request} for the caller of {@code context}, and records that in the call's timeline. */
+    /** Proposes {@code request} for the caller of {@code context}, and records that in the call's timeline and audit. */
     public void propose(RequestContext context, InternalRaftRequest request, Answer answer) {
-        propose(context.permit().caller(), context.timing(), request, answer);
+        propose(context.permit().caller(), context.timing(), request,
+                AuditedAnswer.of(context.audit(), request, answer));
     }
 
     /** Proposes {@code request} outside of a call, usually for {@link Caller#MEMBER}. */
     public void propose(Caller caller, InternalRaftRequest request, Answer answer) {
-        propose(caller, Timing.NONE, request, answer);
+        propose(caller, Timing.NONE, request,
+                AuditedAnswer.of(auditOfOwn(request), request, answer));
     }
 
     /**

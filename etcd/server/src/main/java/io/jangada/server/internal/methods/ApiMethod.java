@@ -12,7 +12,8 @@ import java.util.Set;
  * @param jsonPaths its paths under {@code /v3/}; the first is the usual one. Only etcd's own services may have any
  */
 public record ApiMethod(String name, Effect effect, Permission permission, Checked checked,
-        OnLearner onLearner, OnStandby onStandby, OnCorrupt onCorrupt, Set<Trait> traits,
+        OnLearner onLearner, OnStandby onStandby, OnCorrupt onCorrupt, AuditClass auditClass,
+        Set<Trait> traits,
         List<String> jsonPaths) {
     /** What a call does with the member's state. */
     public enum Effect {

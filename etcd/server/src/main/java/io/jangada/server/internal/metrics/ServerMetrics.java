@@ -10,6 +10,7 @@ import io.jangada.server.config.CorruptionConfig;
 import io.jangada.server.config.Versions;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.apply.MachineTimes;
+import io.jangada.server.internal.audit.AuditLog;
 import io.jangada.server.internal.auth.AuthStore;
 import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.lease.LeaseKeeper;
@@ -173,6 +174,11 @@ public final class ServerMetrics {
                 .labelValues(Long.toHexString(member.memberId())).set(1);
         raft(member);
         store(member);
+        total("jangada_audit_lines_written_total", "Lines written to --audit-log.",
+                () -> member.auditLog().map(AuditLog::writtenCount).orElse(0L));
+        total("jangada_audit_lines_dropped_total",
+                "Lines dropped because the output of --audit-log was too slow, or failed.",
+                () -> member.auditLog().map(AuditLog::droppedCount).orElse(0L));
         disk("jangada_disk_available_bytes",
                 "Usable free space on the data or WAL file system.",
                 member,

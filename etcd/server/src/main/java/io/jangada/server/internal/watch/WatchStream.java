@@ -19,6 +19,7 @@ import io.jangada.mvcc.WatchListener;
 import io.jangada.raftnode.EventLoop;
 import io.jangada.server.internal.auth.AccessControl;
 import io.jangada.server.internal.auth.AuthState;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Caller;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.RequestContext;
@@ -65,6 +66,7 @@ final class WatchStream {
     private final EventMessages messages;
     private final Ticket ticket;
     private final Permit permit;
+    private final Audit audit;
     private final EventTurns turns;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     private final ProgressRequests progress;
@@ -81,6 +83,7 @@ final class WatchStream {
         this.messages = messages;
         this.ticket = context.ticket();
         this.permit = context.permit();
+        this.audit = context.audit();
         this.turns = new EventTurns(ticket, loop, out::isReady);
         this.member = member;
         this.hub = hub;
@@ -337,6 +340,7 @@ final class WatchStream {
                 return true;
             }
             cancel();
+            audit.revoked(caller, request, refusal.get());
             write(response(id, before(nextRevision)).setCanceled(true)
                     .setCancelReason(asGo(refusal.get())).build());
             return false;

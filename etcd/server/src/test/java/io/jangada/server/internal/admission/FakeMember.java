@@ -2,6 +2,7 @@
 package io.jangada.server.internal.admission;
 
 import io.jangada.api.internal.StandbyRecord;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.Timing;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,8 @@ public final class FakeMember implements MemberState {
 
     /** This member's front door, which measures no call. */
     public FrontDoor door(Permit.Source permits) {
-        return new FrontDoor(this, permits, (_, _, _) -> Timing.NONE, restrictions.streams());
+        return new FrontDoor(this, permits, (_, _, _) -> Timing.NONE, Audit.Source.OFF,
+                restrictions.streams());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.jangada.api.etcd.RequestOp;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.server.VirtualPair;
 import io.jangada.server.config.GoDuration;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.member.LocalMember;
 import io.jangada.server.internal.trace.Sampler;
@@ -68,7 +69,7 @@ class SlowRequestsTest {
                 pair.loops().clock(), new SplittableRandom(1));
         var door = new FrontDoor(new FakeMember(), (_, _, _, _) -> Permit.NONE,
                 new RequestTimer(Duration.ofSeconds(1), () -> 0, timelines, Sampler.NONE),
-                new OpenStreams());
+                Audit.Source.OFF, new OpenStreams());
         var call = new FakeCall<>(KVGrpc.getRangeMethod());
         ServerCall.Listener<RangeRequest> listener = call.enter(door, new Metadata());
 

@@ -21,6 +21,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,20 @@ class ConsoleCertificateTest {
                     "Grpc-Metadata-Jangada-Console-Certificate-Bin: root"))
                     .as("a name in a header").startsWith("HTTP/1.1 40");
         }
+    }
+
+    @Test
+    void auditLogNamesTheCertificateEvenIfItIsNoUser() throws Exception {
+        Path log = folder.resolve("audit.log");
+        start(ConsoleMode.ON, CertificateUse.USER, FLAG, "--audit-log=" + log);
+        PeerTls root = authority.mutual("root");
+        assertThat(send(root, "POST /console/v3/kv/put", KEY, OWN_PAGE)).startsWith(OK);
+        assertThat(send(root, "POST /v3/kv/put", KEY)).contains(NOBODY);
+        server.close();
+
+        assertThat(Files.readString(log)).containsSubsequence(
+                "Put\",\"user\":\"root\",\"certificate\":\"root\"", "\"ok\"",
+                "Put\",\"certificate\":\"root\"", "\"denied\"");
     }
 
     @Test

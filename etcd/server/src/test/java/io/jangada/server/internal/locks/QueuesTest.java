@@ -32,6 +32,7 @@ import io.jangada.server.internal.apply.ApplyObserver;
 import io.jangada.server.internal.auth.AccessControl;
 import io.jangada.server.internal.auth.AuthStore;
 import io.jangada.server.internal.auth.SimpleTokens;
+import io.jangada.server.internal.call.Audit;
 import io.jangada.server.internal.call.Permit;
 import io.jangada.server.internal.call.ReadGate;
 import io.jangada.server.internal.call.RequestContext;
@@ -147,7 +148,8 @@ class QueuesTest {
         List<StreamClient<LockResponse>> clients = List.of(new StreamClient<>(),
                 new StreamClient<>());
         for (StreamClient<LockResponse> client : clients) {
-            new LockService(queues).lock(client.context().admitted(Permit.NONE, Timing.NONE, gate),
+            new LockService(queues).lock(
+                    client.context().admitted(Permit.NONE, Timing.NONE, gate, Audit.NONE),
                     LockRequest.newBuilder().setName(NAME).setLease(lease()).build(), client);
             run();
         }

@@ -2,6 +2,7 @@
 package io.jangada.simulation.internal.platform;
 
 import io.jangada.raftnode.EventLoops;
+import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.lifecycle.MemberHome;
@@ -9,10 +10,14 @@ import io.jangada.server.internal.lifecycle.Platform;
 import io.jangada.server.internal.lifecycle.StopExceptions;
 import io.jangada.server.internal.lifecycle.Tuning;
 import io.jangada.server.internal.lifecycle.Workers;
+import io.jangada.server.internal.logfiles.LineOutput;
 import io.jangada.server.internal.ports.ClientPorts;
 import io.jangada.server.internal.ports.PeerKeys;
 import io.jangada.server.internal.sizes.Sizes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -35,6 +40,7 @@ public final class VirtualPlatform implements Platform {
     private final SplittableRandom random;
     private final VirtualHome home;
     private final Tuning tuning;
+    private final ByteArrayOutputStream auditLog = new ByteArrayOutputStream();
 
     /** A machine with these parts. */
     public VirtualPlatform(ServerConfig config, EventLoops loops, VirtualHome home, Sizes sizes,
@@ -83,6 +89,16 @@ public final class VirtualPlatform implements Platform {
     @Override
     public MemberHome openHome(PeerKeys peerKeys) {
         return home;
+    }
+
+    @Override
+    public LineOutput openAuditLog(AuditConfig audit) {
+        return Channels.newChannel(auditLog)::write;
+    }
+
+    /** The text that the member has written to its audit log. */
+    public String auditLog() {
+        return auditLog.toString(StandardCharsets.UTF_8);
     }
 
     @Override

@@ -47,6 +47,11 @@ final class VirtualWorkers implements Workers {
     }
 
     @Override
+    public EventLoop lastingLoop(String name, Consumer<Throwable> failed) {
+        return loops.loop(name, failed);
+    }
+
+    @Override
     public Executor background() {
         return task -> loops.background().execute(() -> {
             if (!hasEnded) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerMachine {
 
     private record Running(MemberLoops loops, Network network, AssembledMember member,
-            ListeningSocket port) {}
+            ListeningSocket port, VirtualPlatform platform) {}
 
     private record Release(int stateVersion) implements Tuning {}
 
@@ -45,6 +45,7 @@ final class ServerMachine {
     private MemoryDisk disk = MemoryDisk.withWindowsRules();
     private MemoryBackend state = new MemoryBackend();
     private @Nullable Running process;
+    private final StringBuilder auditLog = new StringBuilder();
 
     ServerMachine(Testbed bed, LoopbackHub hub, ServerConfig config, ServerOptions options,
             Sizes sizes) {
@@ -71,7 +72,8 @@ final class ServerMachine {
         var member = new AssembledMember(config, options, platform, VirtualPlatform.STOPS);
         var netty = new NettyLoop(loops.loop("clients", this::failed), loops.clock());
         process = new Running(loops, network, member,
-                new ListeningSocket(netty, socket -> member.clientPorts().accept(socket)));
+                new ListeningSocket(netty, socket -> member.clientPorts().accept(socket)),
+                platform);
         bed.check(member.stopped(), _ -> bed.tell(this + " has stopped"));
         try {
             member.start(Sampler.NONE);
@@ -99,7 +101,13 @@ final class ServerMachine {
         port().abandon();
         disk = disk.afterCrash();
         state = state.afterCrash();
+        auditLog.append(running().platform().auditLog());
         process = null;
+    }
+
+    /** The audit log of all processes that have ended. */
+    String auditLog() {
+        return auditLog.toString();
     }
 
     ListeningSocket port() {

@@ -65,6 +65,11 @@ public final class ClientChannel {
         return Optional.ofNullable(channel.attr(KEY).get());
     }
 
+    /** The common name in the verified certificate of the client on {@code channel}; empty if there is none. */
+    public static String commonName(Channel channel) {
+        return of(channel).map(client -> client.commonName).orElse("");
+    }
+
     /** Counts the memory of {@code tls}. After its handshake, the connection counts for the name in the client's certificate. */
     public void beginTls(SslHandler tls) {
         own.hold(TLS_BYTES);

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.jangada.server.internal.auth.CertificateUser;
 import io.jangada.server.internal.auth.ConsoleCertificate;
 import io.jangada.server.internal.call.LongAnswer;
 import io.jangada.server.internal.scheduler.Lane;
@@ -76,15 +77,21 @@ public final class LocalCall<A, B> extends ServedCall<A, B> {
     private LocalCall(Services services, ServerMethodDefinition<A, B> method,
             MethodDescriptor<Message, Message> callersMethod, Origin origin) {
         super(method,
-                ConsoleCertificate.told(Attributes.newBuilder()
-                        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress())
-                        .build(), origin.metadata),
+                attributes(origin),
                 origin.channel.eventLoop(), services.tracer(callersMethod, origin.metadata),
                 services.root());
         this.callersMethod = callersMethod;
         this.loop = origin.channel.eventLoop();
         this.requests = origin.requests;
         this.sink = origin.sink;
+    }
+
+    private static Attributes attributes(Origin origin) {
+        Attributes plain = ConsoleCertificate.told(Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, origin.channel.remoteAddress()).build(),
+                origin.metadata);
+        String name = ClientChannel.commonName(origin.channel);
+        return name.isEmpty() ? plain : CertificateUser.addForGateway(plain, name);
     }
 
     /** Starts a call. The sink gets nothing before this method has returned. */

@@ -3,9 +3,11 @@ package io.jangada.server.internal.transport.endpoints;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.server.internal.audit.Remote;
 import io.jangada.server.internal.console.Console;
 import io.jangada.server.internal.console.ConsoleFiles;
 import io.jangada.server.internal.health.ReportService;
+import io.jangada.server.internal.transport.calls.ClientChannel;
 import io.jangada.server.internal.transport.calls.ConsoleHeaders;
 import io.jangada.server.internal.transport.exchange.GatewayError;
 import io.jangada.server.internal.transport.exchange.GatewayMetadata;
@@ -15,6 +17,7 @@ import io.jangada.server.internal.transport.exchange.HttpRoutes;
 import io.jangada.server.internal.transport.gateway.Gateway;
 import io.jangada.server.internal.transport.gateway.GatewayRoute;
 import io.jangada.server.internal.transport.gateway.GatewayRoutes;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
@@ -99,7 +102,9 @@ public record ConsoleEndpoint(Console console, ConsoleFiles files, ConsoleUsers 
     }
 
     private void answer(HttpExchange exchange, String question, Metadata metadata) {
-        console.answer(question, metadata, new Console.Answer() {
+        Channel channel = exchange.context().channel();
+        var client = new Remote(channel.remoteAddress(), ClientChannel.commonName(channel));
+        console.answer(question, metadata, client, new Console.Answer() {
             @Override
             public void json(String text) {
                 exchange.send(HttpResponseStatus.OK, HttpExchange.JSON, text);

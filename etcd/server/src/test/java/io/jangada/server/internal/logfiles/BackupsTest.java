@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli.log;
+package io.jangada.server.internal.logfiles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-package io.jangada.cli.log;
+package io.jangada.server.internal.logfiles;
 
 import io.jangada.server.config.LogRotation;
 import java.io.IOException;
@@ -9,8 +9,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,6 +28,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -33,7 +39,7 @@ import java.util.zip.GZIPOutputStream;
  * TIME is when the file became full, to the millisecond (lumberjack, which etcd uses). Immutable. One thread at a time may call
  * {@link #add}, and one thread, possibly another one, {@link #cleanUp}.
  */
-final class Backups {
+public final class Backups {
     private static final DateTimeFormatter TIME = DateTimeFormatter
             .ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT);
     private static final String GZ = ".gz";
@@ -53,7 +59,7 @@ final class Backups {
     }
 
     /** The full files of {@code active}, the current log file. */
-    Backups(Path active, LogRotation rotation, InstantSource clock) {
+    public Backups(Path active, LogRotation rotation, InstantSource clock) {
         this.active = active.toAbsolutePath();
         this.rotation = rotation;
         this.clock = clock;
@@ -64,8 +70,15 @@ final class Backups {
         prefix = name.substring(0, name.length() - extension.length()) + "-";
     }
 
+    /** An executor for {@link #cleanUp}. One waiting task is enough: it also does the work of later ones, which are discarded. */
+    public static Executor newCleaner() {
+        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1),
+                Thread.ofPlatform().daemon().name("log-clean-up").factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
+    }
+
     /** Renames the current file, and creates an empty one with the same permissions. */
-    void add() throws IOException {
+    public void add() throws IOException {
         Instant now = clock.instant();
         Path target = at(now);
         while (Files.exists(target) || Files.exists(Path.of(target + GZ))) {
@@ -83,7 +96,8 @@ final class Backups {
 
     private static void createLike(Path model, Path made) throws IOException {
         try {
-            Files.createFile(made);
+            // Private at first: a reader that opened the file now would keep its access.
+            Files.createFile(made, permissions(made, "rw-------"));
         } catch (FileAlreadyExistsException _) {
             // A process that was killed left the file; it is overwritten.
         }
@@ -95,8 +109,16 @@ final class Backups {
         }
     }
 
+    /** The attributes that give a new {@code file} the permissions in {@code text}; none without POSIX. */
+    static FileAttribute<?>[] permissions(Path file, String text) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[]{
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))}
+                : new FileAttribute<?>[0];
+    }
+
     /** Deletes files beyond the permitted number or age, and compresses the others if required. */
-    void cleanUp() throws IOException {
+    public void cleanUp() throws IOException {
         Set<LocalDateTime> kept = new HashSet<>();
         for (Backup backup : newestFirst()) {
             kept.add(backup.time());
