@@ -125,6 +125,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refused requests because of overload ({{ $labels.lane }}). Check its log for the client with the most refusals."
+      - alert: JangadaAuditLinesDropped
+        expr: increase(jangada_audit_lines_dropped_total{job=~".*jangada.*"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} dropped lines of its audit log. Check the free space and the speed of the log's disk, or the program that reads the log."
       - alert: JangadaFewOpenFilesLeft
         expr: process_open_fds{job=~".*jangada.*"} / process_max_fds > 0.8
         for: 10m

@@ -22,6 +22,7 @@ tests:
       - {series: 'jangada_disk_size_bytes{job="sound-jangada", instance="a", directory="data"}', values: 100+0x30}
       - {series: 'jangada_scheduler_longest_wait_seconds{job="sound-jangada", instance="a", lane="large_responses"}', values: 0.9+0x27 3 3 3}
       - {series: 'jangada_scheduler_refusals_total{job="sound-jangada", instance="a", lane="large_responses"}', values: 0+0x10 7+0x20}
+      - {series: 'jangada_audit_lines_dropped_total{job="sound-jangada", instance="a"}', values: 0+0x10 7+0x20}
       - {series: 'process_open_fds{job="sound-jangada", instance="a"}', values: 70+0x30}
       - {series: 'process_max_fds{job="sound-jangada", instance="a"}', values: 100+0x30}
       - {series: 'etcd_network_active_peers{job="sound-jangada", instance="a", Remote="restarted"}', values: 1+0x27 0 0 0}
@@ -52,6 +53,7 @@ tests:
       - {series: 'jangada_disk_size_bytes{job="jangada", instance="b", directory="data"}', values: 100+0x30}
       - {series: 'jangada_scheduler_longest_wait_seconds{job="jangada", instance="b", lane="large_responses"}', values: 2+0x30}
       - {series: 'jangada_scheduler_refusals_total{job="jangada", instance="b", lane="large_responses"}', values: 0+0x27 1 1 1}
+      - {series: 'jangada_audit_lines_dropped_total{job="jangada", instance="b"}', values: 0+0x27 1 1 1}
       - {series: 'process_open_fds{job="jangada", instance="b"}', values: 90+0x30}
       - {series: 'process_max_fds{job="jangada", instance="b"}', values: 100+0x30}
     promql_expr_test:
@@ -72,6 +74,7 @@ tests:
           - {labels: '{job="jangada", alertname="JangadaCallsFail"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaClientsWait"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaClientsRefused"}', value: 1}
+          - {labels: '{job="jangada", alertname="JangadaAuditLinesDropped"}', value: 1}
           - {labels: '{job="jangada", alertname="JangadaFewOpenFilesLeft"}', value: 1}
           - {labels: '{job="jangada-without-a-pod", alertname="JangadaMemberUnreachable"}', value: 1}
           - {labels: '{job="jangada-without-pods", alertname="JangadaNoTargets"}', value: 1}
