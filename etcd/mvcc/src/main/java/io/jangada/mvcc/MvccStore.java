@@ -53,6 +53,10 @@ public final class MvccStore implements AutoCloseable {
     private volatile LiveBytes live;
     /** Written by the apply loop after each batch; read by any thread. */
     private volatile Published published;
+    /** The apply loop replaces this after a restore or an import; any thread reads it. */
+    private volatile HistoryMeter meter = new HistoryMeter();
+    /** Written by the threads that measure; read by any thread. */
+    private volatile OptionalLong currentBytes = OptionalLong.empty();
 
     private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
@@ -254,6 +258,9 @@ public final class MvccStore implements AutoCloseable {
                 : published.ranges();
         ranges.written(pending, after.revision());
         publish(after, after.counts(), ranges);
+        if (isImport) {
+            meter = new HistoryMeter(); // The batch may have added changes to a revision that is measured already.
+        }
         counting.written(changes, absent);
         if (listener != null && isImport) {
             listener.restored(after.revision());
@@ -442,6 +449,22 @@ public final class MvccStore implements AutoCloseable {
     }
 
     /**
+     * Splits the live bytes into current keys and history. Each call reads about 1 MiB of the changes that no call has read yet, and returns
+     * nothing while more remain. It also reads the rest of an unfinished compaction. Do not call it on an event loop. The result is exact if the
+     * bytes {@linkplain #hasCountedBytes are counted}. For the server; not API.
+     */
+    public Optional<HistorySize> measureHistory() {
+        Optional<HistorySize> size = meter.step(this);
+        size.ifPresent(known -> currentBytes = OptionalLong.of(known.currentBytes()));
+        return size;
+    }
+
+    /** The {@link HistorySize#currentBytes} of the last measurement; before the first, all live bytes. For the server; not API. */
+    public long measuredCurrentBytes() {
+        return currentBytes.orElseGet(this::dbSizeInUseBytes);
+    }
+
+    /**
      * Replaces the whole state with the output of {@link ReadView#writeTo}, and makes it durable.
      * Open views keep the old state. Blocks.
      *
@@ -474,6 +497,7 @@ public final class MvccStore implements AutoCloseable {
         live = storedLiveBytes(backend, published.reads());
         compactor = new Compactor(backend, cache, live, published.reads());
         storedCounts = new StoredCounts();
+        meter = new HistoryMeter();
         counting.replaced(live);
         if (listener != null) {
             listener.restored(revision());

@@ -242,6 +242,10 @@ public final class ReadView implements AutoCloseable {
         return new ChainWalk(reads, prefix);
     }
 
+    Reads reads() {
+        return reads;
+    }
+
     /** The rows of {@code table}: see {@link BackendReader#cursor}. */
     Cursor rows(Table table, ByteString from, ByteString to) {
         return published.snapshot().cursor(table, from, to);
