@@ -13,7 +13,6 @@ import io.jangada.api.internal.HistoryRow;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.mvcc.KeyValue;
-import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.output.CommandFailure;
 import io.jangada.toolclient.output.GoText;
@@ -23,7 +22,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
@@ -145,8 +143,7 @@ final class Filling {
                         + batchBytes
                         + " bytes: raise --max-request-bytes above that size, for both the target and this command");
             }
-            if (Objects.equals(refused.getStatus().getDescription(),
-                    EtcdError.NO_SPACE.status().getDescription())) {
+            if (JangadaTarget.isFull(refused)) {
                 throw CommandFailure
                         .error("the snapshot exceeds the target's --quota-backend-bytes of "
                                 + move.target().status().getDbSizeQuota()

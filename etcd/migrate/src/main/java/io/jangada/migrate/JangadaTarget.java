@@ -11,6 +11,7 @@ import io.jangada.api.internal.Replay;
 import io.jangada.api.internal.SourceMembers;
 import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
+import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.etcdfiles.SnapshotContent;
 import io.jangada.toolclient.reader.Calls;
 import io.jangada.toolclient.reader.Download;
@@ -19,6 +20,7 @@ import io.jangada.toolclient.reader.Side;
 import io.jangada.toolclient.reader.SnapshotSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -100,8 +102,20 @@ final class JangadaTarget implements Target {
                 throw new NeedsSnapshot("revision " + first
                         + " is too large for one request, or for the target's memory");
             }
+            if (isFull(refused) && move.maybeFreeSpace(this, first - 1)) {
+                return 0;
+            }
+            if (isFull(refused) && replay.getRevisionsCount() > 1) {
+                return replay(steps.subList(0, replay.getRevisionsCount() / 2));
+            }
             throw refused;
         }
+    }
+
+    /** Whether the standby has refused a change for lack of space. */
+    static boolean isFull(StatusRuntimeException refused) {
+        return Objects.equals(refused.getStatus().getDescription(),
+                EtcdError.NO_SPACE.status().getDescription());
     }
 
     @Override

@@ -141,4 +141,18 @@ public record Move(Side source, Side target, UserReader sourceUsers, UserReader 
             writer.compact(compacted);
         }
     }
+
+    /**
+     * Compacts a full standby at {@code revision} as far as the source has compacted. A source that compacts by size may always be past that
+     * revision, and {@link #copyCompaction} would wait for ever. Returns whether the standby had such history.
+     */
+    boolean maybeFreeSpace(Target writer, long revision) {
+        long compacted = Math.min(source.compactRevision(), revision);
+        if (compacted <= target.compactRevision()) {
+            return false;
+        }
+        requireProvenRevision();
+        writer.compact(compacted);
+        return true;
+    }
 }

@@ -14,7 +14,7 @@ sealed interface Target permits JangadaTarget, EtcdTarget {
     /** Brings the target to the revision of a new snapshot, since a replay cannot. */
     void fill(String reason);
 
-    /** Applies the first of {@code steps}, or more of them; returns how many. Applies none that the target has. */
+    /** Applies the first of {@code steps}, or more of them, or only frees space for them; returns how many. Applies none that the target has. */
     int replay(List<Step> steps);
 
     /** Whether the target survives the source's last compaction, which is at {@code revision}. It must have reached that revision. */

@@ -17,11 +17,14 @@ import io.jangada.server.internal.call.RequestContext;
 import io.jangada.server.internal.cluster.Origin;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.member.LocalMember;
+import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The Standby service. Thread-safe. */
 public final class StandbyService {
+    private static final long COMPACTION_POLL_NANOS = Duration.ofMillis(5).toNanos();
+
     private final LocalMember member;
     private final AuthStore auth;
     private final Supplier<Origin> origin;
@@ -61,7 +64,14 @@ public final class StandbyService {
 
     public void change(RequestContext context, StandbyChange change,
             StreamObserver<StandbyState> out) {
+        // Read this before the size: the size is final only if no compaction was running.
+        boolean isCompacting = member.store().finishedCompactRevision() < member.store()
+                .compactRevision();
         if (exceedsQuota(change)) {
+            if (isCompacting && !context.lifetime().isCancelled() && !member.status().stopped()) {
+                member.loop().schedule(() -> change(context, change, out), COMPACTION_POLL_NANOS);
+                return;
+            }
             out.onError(EtcdError.NO_SPACE.exception()); // No alarm is needed: a standby has no other writers.
             return;
         }
