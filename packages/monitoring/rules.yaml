@@ -90,12 +90,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The p99 WAL fsync latency of {{ $labels.instance }} is over 500 ms. Put the WAL on a faster disk."
+      # With --auto-compaction-mode=size, the history may fill the quota. Release 0.7.0 has only the second metric.
       - alert: JangadaQuotaNearlyUsed
-        expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*jangada.*"} / (etcd_server_quota_backend_bytes > 0) > 0.8
+        expr: >-
+          (jangada_mvcc_db_size_needed_in_bytes{job=~".*jangada.*"} or etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*jangada.*"})
+          / (etcd_server_quota_backend_bytes > 0) > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is using over 80 % of its database quota. Compact the history, or raise --quota-backend-bytes."
+          summary: "{{ $labels.instance }} is using over 80 % of its database quota. Delete keys, raise --quota-backend-bytes, or compact the history, as --auto-compaction-mode=size does."
       # The quota does not limit the files.
       - alert: JangadaDiskNearlyFull
         expr: min by (job, instance) (jangada_disk_available_bytes{job=~".*jangada.*"} / jangada_disk_size_bytes) < 0.15

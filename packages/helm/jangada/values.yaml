@@ -121,7 +121,8 @@ podAnnotations: {}
 jobPodLabels: {}
 jobPodAnnotations: {}
 
-# More flags for each member, such as --auto-compaction-retention=1h. The chart refuses those that are meant for one member.
+# More flags for each member. The chart refuses those that are meant for one member. By default, old revisions stay until they fill the
+# quota, and writes then fail. With --auto-compaction-mode=size, the members delete the older half of the history instead.
 flags: []
 
 ports:

@@ -16,6 +16,9 @@ tests:
       - {series: 'etcd_mvcc_db_total_size_in_bytes{job="sound-jangada", instance="a"}', values: 95+0x30}
       - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="sound-jangada", instance="a"}', values: 70+0x30}
       - {series: 'etcd_server_quota_backend_bytes{job="sound-jangada", instance="a"}', values: 100+0x30}
+      - {series: 'jangada_mvcc_db_size_needed_in_bytes{job="sound-jangada", instance="by-size"}', values: 70+0x30}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="sound-jangada", instance="by-size"}', values: 95+0x30}
+      - {series: 'etcd_server_quota_backend_bytes{job="sound-jangada", instance="by-size"}', values: 100+0x30}
       - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="OK"}', values: 0+100x30}
       - {series: 'grpc_server_handled_total{job="sound-jangada", instance="a", grpc_type="unary", grpc_code="Unavailable"}', values: 0+1x30}
       - {series: 'jangada_disk_available_bytes{job="sound-jangada", instance="a", directory="data"}', values: 20+0x30}

@@ -230,4 +230,17 @@ class RowsOfDisksIT {
 
         scene.assertDiagnosed(host);
     }
+
+    @Row("the current keys leave no space for a write")
+    void currentKeysFillTheQuota(Scene scene) throws Exception {
+        Host host = scene
+                .host("m1", "--quota-backend-bytes=1200000", "--auto-compaction-mode=size").serve();
+        assertThat(host.attempt("put", "key", MEGABYTE, "--command-timeout=60s").exitCode())
+                .isZero();
+
+        assertThat(host.attempt("put", "other", MEGABYTE, "--command-timeout=60s").output())
+                .contains("database space exceeded");
+
+        scene.assertDiagnosed(host);
+    }
 }

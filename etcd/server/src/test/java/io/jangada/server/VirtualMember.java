@@ -11,6 +11,7 @@ import io.jangada.raftnode.Member;
 import io.jangada.raftnode.RaftHost;
 import io.jangada.raftnode.StateMachine;
 import io.jangada.raftnode.VirtualEventLoops;
+import io.jangada.server.config.AutoCompaction;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.internal.apply.ApplyResult;
 import io.jangada.server.internal.member.LocalMember;
@@ -28,6 +29,7 @@ public final class VirtualMember {
     private final EventLoop loop = loop("server");
     private final ApplyPause applyPause = new ApplyPause(loops);
     private final long quotaBytes;
+    private AutoCompaction compaction = new AutoCompaction.Off();
 
     /** A member with the default quota. */
     public VirtualMember() {
@@ -37,6 +39,11 @@ public final class VirtualMember {
     /** A member with another quota. */
     public VirtualMember(long quotaBytes) {
         this.quotaBytes = quotaBytes;
+    }
+
+    /** Sets the automatic compaction of the members that start from now on. */
+    public void compactBy(AutoCompaction rule) {
+        compaction = rule;
     }
 
     private EventLoop loop(String name) {
@@ -81,7 +88,8 @@ public final class VirtualMember {
                 .network(hub.join(id, loop("wires"))).loops(applyPause)
                 .random(new SplittableRandom(id)).open();
         return new LocalMember(
-                ServerConfig.builder("m", Path.of("/unused")).quotaBackendBytes(quotaBytes).build(),
+                ServerConfig.builder("m", Path.of("/unused")).quotaBackendBytes(quotaBytes)
+                        .autoCompaction(compaction).build(),
                 1, id, store,
                 host.start(GroupConfig
                         .builder(1, GroupStart.NEW,

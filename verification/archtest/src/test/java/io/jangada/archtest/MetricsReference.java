@@ -34,7 +34,7 @@ final class MetricsReference {
             Map.entry("Requests",
                     "grpc_|jangada_audit|etcd_network_client|etcd_server_(request|range|client)"),
             Map.entry("Load", "jangada_scheduler"),
-            Map.entry("Disk", "\\w+_disk_|etcd_mvcc_db|etcd_server_quota"),
+            Map.entry("Disk", "\\w+_disk_|(etcd|jangada)_mvcc_db|etcd_server_quota"),
             Map.entry("Raft and the cluster", "(etcd|jangada)_(server|cluster)"),
             Map.entry("Peers", "etcd_network"),
             Map.entry("Keys, watches, leases and users", "etcd_(mvcc|debugging)"),

@@ -24,16 +24,30 @@ public sealed interface AutoCompaction {
     record Revisions(long revisions) implements AutoCompaction {}
 
     /**
+     * Removes the older half of the history when the database nears its quota, which must not be negative. Writes wait for that. They are
+     * refused only if the current keys leave no space for them, and raise no alarm.
+     */
+    record Size() implements AutoCompaction {}
+
+    /**
      * Parses etcd's flags. A plain number means hours in mode {@code periodic}, and revisions in mode {@code revision}. {@code 0} or an
-     * empty text means off. A Go duration such as {@code 1h30m} is a period.
+     * empty text means off. A Go duration such as {@code 1h30m} is a period. Mode {@code size} takes no retention.
      *
      * @throws ConfigException if the mode or the retention is malformed
      */
     static AutoCompaction parse(String mode, String retention) throws ConfigException {
+        if (mode.equals("size")) {
+            if (!(parse("periodic", retention) instanceof Off)) {
+                throw new ConfigException("--auto-compaction-retention is \"" + retention
+                        + "\", but --auto-compaction-mode=size keeps as much history as the quota allows;"
+                        + " remove one of the two");
+            }
+            return new Size();
+        }
         boolean isPeriodic = mode.equals("periodic");
         if (!isPeriodic && !mode.equals("revision")) {
             throw new ConfigException("--auto-compaction-mode is \"" + mode
-                    + "\", must be \"periodic\" or \"revision\"");
+                    + "\", must be \"periodic\", \"revision\" or \"size\"");
         }
         if (retention.isEmpty() || retention.equals("0")) {
             return new Off();

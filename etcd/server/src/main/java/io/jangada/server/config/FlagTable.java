@@ -68,8 +68,8 @@ public final class FlagTable {
             discovery-srv-name | string | | used | Suffix for the SRV names that --discovery-srv looks up, as in _etcd-server-SUFFIX._tcp.
             strict-reconfig-check | bool | true | used | Refuses membership changes that risk quorum loss.
             pre-vote | bool | true | used | Enables pre-vote, so that a rejoining member does not disrupt the leader.
-            auto-compaction-retention | string | 0 | used | How much key history automatic compaction keeps: a duration such as 1h, or a number of revisions. 0 disables automatic compaction.
-            auto-compaction-mode | string | periodic | used | How to interpret --auto-compaction-retention: periodic for a duration, or revision for a number of revisions.
+            auto-compaction-retention | string | 0 | used | How much key history automatic compaction keeps: a duration such as 1h, or a number of revisions. 0 disables the modes periodic and revision.
+            auto-compaction-mode | string | periodic | used | How automatic compaction works: periodic keeps a duration, and revision a number of revisions, as set by --auto-compaction-retention. Jangada's own mode size takes no retention: it compacts the older half of the history when the database nears its quota.
             v2-deprecation | string | write-only | ignored | etcd has deprecated this flag, and Jangada has no v2 store
             # Security
             cert-file | string | | used | Server certificate chain for the client port (PEM); reloaded on change.

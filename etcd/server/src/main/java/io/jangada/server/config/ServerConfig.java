@@ -91,6 +91,11 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         return (int) (electionTimeoutMillis / heartbeatIntervalMillis);
     }
 
+    /** Whether the member compacts the history to stay within its quota. */
+    public boolean compactsBySize() {
+        return autoCompaction instanceof AutoCompaction.Size;
+    }
+
     /** The maximum time for a request: 5 s and two election timeouts, as in etcd. */
     public Duration requestTimeout() {
         return Duration.ofSeconds(5).plusMillis(2 * electionTimeoutMillis);
@@ -166,6 +171,9 @@ public record ServerConfig(String name, Path dataDir, Path walDir,
         require(maxRequestBytes <= REQUEST_BYTES_MAX, "--max-request-bytes is " + maxRequestBytes
                 + ", must be at most " + REQUEST_BYTES_MAX
                 + ", the largest request that fits into the log");
+        require(quotaBackendBytes > 0 || !compactsBySize(), "--quota-backend-bytes is "
+                + quotaBackendBytes
+                + ", which means no quota, but --auto-compaction-mode=size needs one");
         require(maxLearners >= 0, "--max-learners is " + maxLearners + ", must be at least 0");
         require(maxTxnOps >= 0, "--max-txn-ops is " + maxTxnOps + ", must be at least 0");
         require(maxConcurrentStreams >= 1,

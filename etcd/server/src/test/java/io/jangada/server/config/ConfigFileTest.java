@@ -340,6 +340,20 @@ class ConfigFileTest {
                 .hasMessageContaining("with its aliases expanded, the file has more than");
     }
 
+    @Test
+    void compactionBySizeNeedsAQuotaAndTakesNoRetention() throws Exception {
+        String size = "auto-compaction-mode: size\n";
+        ServerConfig config = ServerFlags.config(values(
+                size + "auto-compaction-retention: '0'\nquota-backend-bytes: 0"));
+        assertThat(config.autoCompaction()).isEqualTo(new AutoCompaction.Size());
+        assertThat(config.quotaBackendBytes()).isEqualTo(ServerConfig.DEFAULT_QUOTA_BYTES);
+
+        assertThatThrownBy(() -> ServerFlags.config(values(size + "auto-compaction-retention: 1h")))
+                .hasMessageContaining("remove one of the two");
+        assertThatThrownBy(() -> ServerFlags.config(values(size + "quota-backend-bytes: -1")))
+                .hasMessageContaining("--auto-compaction-mode=size needs one");
+    }
+
     private String file(String yaml) throws Exception {
         return Files.writeString(folder.resolve("file.yml"), yaml).toString();
     }

@@ -86,6 +86,8 @@ public final class AutoCompactor {
         switch (rule) {
             case AutoCompaction.Off() -> {
             }
+            case AutoCompaction.Size() -> { // The quota does that, since writes wait for it.
+            }
             case AutoCompaction.Periodic(Duration retention) ->
                 loop.execute(() -> new Periodic(retention).check());
             case AutoCompaction.Revisions(long kept) ->

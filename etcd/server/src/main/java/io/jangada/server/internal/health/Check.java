@@ -86,7 +86,7 @@ public enum Check {
     /**
      * The quota.
      *
-     * <p>Warning: The database uses at least 80 % of its quota.
+     * <p>Warning: The database uses at least 80 % of its quota. With {@code --auto-compaction-mode=size}, its history does not count.
      */
     SPACE("the member's database is near its quota"),
     /**

@@ -8,6 +8,7 @@ import io.jangada.server.internal.text.ByteSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * The size of a member's database, and the alarms that it has applied. The status of any etcd has these facts too. Immutable.
@@ -15,17 +16,21 @@ import java.util.Map;
  * @param bytes the size of the database that counts for the quota
  * @param quotaBytes its limit; 0 or less if there is none
  * @param wantedQuotaBytes the quota that would end the grace after an upgrade; 0 if the member needs no grace
+ * @param currentBytes the part of the database that no compaction can free; empty unless the member compacts by size
  * @param alarms those of all members
  * @param names the names of all members by ID; a member that has not started has an empty one
  */
 public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
-        List<AlarmMember> alarms, Map<Long, String> names) {
+        OptionalLong currentBytes, List<AlarmMember> alarms, Map<Long, String> names) {
 
     /** The ID in an alarm that names no member, as when no majority agrees on a hash. */
     private static final long NO_MEMBER = 0;
     private static final int FULL_PERCENT = 80;
     private static final String FREE_SPACE = "Compact the history (jangada compaction REVISION), then"
             + " run jangada defrag --cluster; or raise --quota-backend-bytes.";
+    private static final String SIZE_MODE = " With --auto-compaction-mode=size, members compact by themselves.";
+    private static final String DELETE_KEYS = "Delete keys, or raise --quota-backend-bytes. With --auto-compaction-mode=size,"
+            + " writes fail once the current keys fill the quota.";
 
     /** Copies the collections. */
     public StoreFacts {
@@ -33,18 +38,20 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         names = Map.copyOf(names);
     }
 
-    /** The facts of a member that needs no grace. */
+    /** The facts of a member that needs no grace, and does not compact by size. */
     public StoreFacts(long bytes, long quotaBytes, List<AlarmMember> alarms,
             Map<Long, String> names) {
-        this(bytes, quotaBytes, 0, alarms, names);
+        this(bytes, quotaBytes, 0, OptionalLong.empty(), alarms, names);
     }
 
     /** What is wrong with the member {@code name}. The findings for alarms have the same words on all members. */
     public List<Finding> judge(String name) {
         List<Finding> found = new ArrayList<>();
-        if (quotaBytes > 0 && 100.0 * bytes / quotaBytes >= FULL_PERCENT) {
-            found.add(Finding.warning(Check.SPACE, name + " uses " + ByteSizes.text(bytes)
-                    + " of its quota of " + ByteSizes.text(quotaBytes), spaceAdvice()));
+        long neededBytes = currentBytes.orElse(bytes);
+        if (quotaBytes > 0 && 100.0 * neededBytes / quotaBytes >= FULL_PERCENT) {
+            found.add(Finding.warning(Check.SPACE, name + " uses " + ByteSizes.text(neededBytes)
+                    + " of its quota of " + ByteSizes.text(quotaBytes)
+                    + (currentBytes.isPresent() ? " for current keys" : ""), spaceAdvice()));
         }
         alarms.stream().filter(alarm -> alarm.getAlarm() != AlarmType.NONE).map(this::alarm)
                 .forEach(found::add);
@@ -52,12 +59,13 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
     }
 
     private String spaceAdvice() {
-        return wantedQuotaBytes == 0
-                ? FREE_SPACE
-                : "Since the upgrade, the quota counts uncompressed bytes; writes are still accepted for now. Raise"
-                        + " --quota-backend-bytes to " + wantedQuotaBytes
-                        + " or more on all members, or"
-                        + " compact the history until half of the quota is free.";
+        if (wantedQuotaBytes == 0) {
+            return currentBytes.isPresent() ? DELETE_KEYS : FREE_SPACE + SIZE_MODE;
+        }
+        return "Since the upgrade, the quota counts uncompressed bytes; writes are still accepted for now. Raise"
+                + " --quota-backend-bytes to " + wantedQuotaBytes
+                + " or more on all members, or"
+                + " compact the history until half of the quota is free.";
     }
 
     private Finding alarm(AlarmMember alarm) {
@@ -70,7 +78,10 @@ public record StoreFacts(long bytes, long quotaBytes, long wantedQuotaBytes,
         String fact = alarm.getAlarm() + " on " + subject(alarm);
         if (alarm.getAlarm() == AlarmType.NOSPACE) {
             return Finding.problem(Check.ALARMS, fact + ": the cluster refuses writes",
-                    FREE_SPACE + " Then run jangada alarm disarm.");
+                    currentBytes.isPresent()
+                            ? "Set --auto-compaction-mode=size on all members. Then run jangada alarm disarm: that mode"
+                                    + " clears no alarm, and compacts nothing during one."
+                            : FREE_SPACE + " Then run jangada alarm disarm." + SIZE_MODE);
         }
         if (alarm.getAlarm() == AlarmType.UNRECOGNIZED) {
             return Finding.warning(Check.ALARMS,

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -69,6 +70,9 @@ record Stored(StoreFacts store, StandbyFacts standby, boolean isLearner, List<Di
                     .forEach(one -> names.put(one.getID(), one.getMemberAttributes().getName()));
             return new StoreFacts(member.store().dbSizeInUseBytes(),
                     member.config().quotaBackendBytes(), QuotaGrace.wantedBytes(member, view),
+                    member.config().compactsBySize()
+                            ? OptionalLong.of(member.store().measuredCurrentBytes())
+                            : OptionalLong.empty(),
                     Members.alarms(view), names);
         }
     }

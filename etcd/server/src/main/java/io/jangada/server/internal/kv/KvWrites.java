@@ -50,11 +50,11 @@ public final class KvWrites {
         boolean maybePropose(ReadView view, ReaderTurn reader);
     }
 
-    public KvWrites(LocalMember member, LongRanges ranges, AccessControl access) {
+    public KvWrites(LocalMember member, Quota quota, LongRanges ranges, AccessControl access) {
         this.member = member;
         this.ranges = ranges;
         this.access = access;
-        this.waiting = new WaitingWrites(member);
+        this.waiting = new WaitingWrites(member, quota);
     }
 
     public void put(PutRequest request, ScheduledCall<PutResponse> call) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The limit for the live bytes of this member's database (ADR 18). It estimates the space of a request as etcd does. If a request would
  * exceed the quota, the member raises an alarm through the log. Then all members refuse writes until an operator disarms the alarm.
- * Thread-safe.
+ * With {@code --auto-compaction-mode=size}, such a request waits for the {@link SizeCompactor} instead. Thread-safe.
  */
 public final class Quota {
     /** The estimated space for a lease. */
@@ -39,6 +39,8 @@ public final class Quota {
     private static final long GRACE_AGE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final LocalMember member;
+    /** Null unless the member compacts by size. */
+    private final @Nullable SizeCompactor compactor;
     private final AtomicBoolean raising = new AtomicBoolean();
     /** Null until the database is above its quota. Any thread writes and reads it. */
     private volatile @Nullable Grace grace;
@@ -49,6 +51,14 @@ public final class Quota {
     /** The quota of {@code member}. */
     public Quota(LocalMember member) {
         this.member = member;
+        this.compactor = member.config().compactsBySize() ? new SizeCompactor(member) : null;
+    }
+
+    /** Starts the background work of {@code --auto-compaction-mode=size}, if the member has that mode. */
+    public void start() {
+        if (compactor != null) {
+            compactor.start();
+        }
     }
 
     /** The estimated space for a put: the key, the value, and a constant for the rest. */
@@ -73,14 +83,46 @@ public final class Quota {
         return bytes;
     }
 
+    private static long bytes(InternalRaftRequest request) {
+        if (request.hasPut()) {
+            return bytes(request.getPut());
+        }
+        return request.hasLeaseGrant() ? LEASE_BYTES : bytes(request.getTxn());
+    }
+
+    /** The claim with which {@code request} must ask for space; null if it needs none, or if {@link #check} decides. */
+    SpaceQueue.@Nullable Claim maybeClaim(InternalRaftRequest request) {
+        if (compactor == null) {
+            return null;
+        }
+        long bytes = bytes(request);
+        // No history must go for a request that the member will refuse as too large.
+        return bytes == 0 || request.getSerializedSize() > member.config().maxRequestBytes()
+                ? null
+                : compactor.queue().newClaim(bytes);
+    }
+
+    /** Whether writes wait for space that the store is about to free. */
+    boolean isMakingRoom() {
+        return compactor != null && compactor.isMakingRoom();
+    }
+
+    /** The live bytes that {@code member} must stay below: its quota, or more if {@link #isSpared} would allow more. */
+    static long limitBytes(LocalMember member, ReadView view) {
+        long quotaBytes = member.config().quotaBackendBytes();
+        return Math.max(quotaBytes, GraceRecord.bytes(view).orElseGet(
+                () -> quotaBytes + member.store().dbSizeInUseBytes() - member.store().diskBytes()));
+    }
+
     /**
-     * Refuses a request that needs {@code bytes} beyond the quota. A request for 0 bytes always passes.
+     * Refuses a request that needs {@code bytes} beyond the quota. A request for 0 bytes always passes. If the member compacts by size, all
+     * requests pass, and {@link #maybeClaim claim} their space later.
      *
      * @throws RequestRejected if the database would exceed the quota
      */
     public void check(long bytes) {
         long quotaBytes = member.config().quotaBackendBytes();
-        if (bytes <= 0 || quotaBytes <= 0) {
+        if (bytes <= 0 || quotaBytes <= 0 || compactor != null) {
             return;
         }
         // Read this before the size: the size is final only if no compaction was running.
@@ -128,7 +170,8 @@ public final class Quota {
                 "database exceeds its quota quota-size-bytes={} db-size-bytes={} hint=\"{}\"",
                 member.config().quotaBackendBytes(), member.store().dbSizeInUseBytes(),
                 "the NOSPACE alarm blocks"
-                        + " writes: compact the history or raise --quota-backend-bytes, then run etcdctl alarm disarm");
+                        + " writes: compact the history or raise --quota-backend-bytes, then run etcdctl alarm disarm."
+                        + " With --auto-compaction-mode=size, members compact by themselves");
         AlarmRequest alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE)
                 .setMemberID(member.memberId()).setAlarm(AlarmType.NOSPACE).build();
         member.propose(Caller.MEMBER, InternalRaftRequest.newBuilder().setAlarm(alarm).build(),

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The request timeout of the writes that have had to wait for a turn. A write may wait for as long as the member applies entries, or is in a
+ * The request timeout of the writes that have had to wait. A write may wait for as long as the member applies entries, frees space, or is in a
  * write stall. Without a leader or a quorum, each group of writes would keep its turns for a whole timeout, and the last write would wait
  * for them all.
  *
@@ -19,6 +19,7 @@ public final class WaitingWrites {
     private static final long CHECK_NANOS = Duration.ofMillis(250).toNanos();
 
     private final LocalMember member;
+    private final Quota quota;
     private final ApplyPace pace;
     /** The time at which each write began to wait; the oldest first. */
     private final Map<WriteCall, Long> sinceNanos = new LinkedHashMap<>();
@@ -26,9 +27,14 @@ public final class WaitingWrites {
     private long appliedIndex = -1;
     private long progressNanos;
 
-    public WaitingWrites(LocalMember member) {
+    public WaitingWrites(LocalMember member, Quota quota) {
         this.member = member;
+        this.quota = quota;
         this.pace = new ApplyPace(member);
+    }
+
+    Quota quota() {
+        return quota;
     }
 
     ApplyPace pace() {
@@ -56,7 +62,8 @@ public final class WaitingWrites {
         scheduleCheck();
         long now = member.nanos();
         long applied = member.status().applied();
-        if (applied != appliedIndex || GroupInternals.of(member.node()).isThrottled()) {
+        if (applied != appliedIndex || GroupInternals.of(member.node()).isThrottled()
+                || quota.isMakingRoom()) {
             appliedIndex = applied;
             progressNanos = now;
         }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Takes a client's write through the scheduler: first the memory for a large response, then a turn to write. That turn lasts until the
  * proposal has a result, even if the client cancels; {@link ApplyPace} shrinks it before. For one thread at a time;
  * any thread may let it expire.
+ *
+ * <p>If the member compacts by size, the write also needs space within the quota. It asks for that after the memory, so that a client that
+ * does not read keeps no space reserved. And it asks before the turn, so that deletions pass the puts that wait.
  */
 public final class WriteCall {
     private final WaitingWrites waiting;
@@ -27,6 +30,8 @@ public final class WriteCall {
     private final Proposing proposing;
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEEDS_MEMORY);
     private @Nullable ResponseMemory memory;
+    /** Null unless the write needs space. Written before the write waits for it; read by any thread that ends the write. */
+    private volatile SpaceQueue.@Nullable Claim space;
     private boolean hasWaited;
 
     private enum Stage {
@@ -56,17 +61,38 @@ public final class WriteCall {
             memory = new ResponseMemory(call);
             if (!memory.maybeCover(cost.responseBytes())) {
                 beginWait();
-                memory.await(cost.responseBytes(), () -> askTurn(request, cost, answer));
+                memory.await(cost.responseBytes(), () -> askSpace(request, cost, answer));
                 return;
             }
         }
-        askTurn(request, cost, answer);
+        askSpace(request, cost, answer);
     }
 
-    private void askTurn(InternalRaftRequest request, WriteCost cost, LocalMember.Answer answer) {
+    private void askSpace(InternalRaftRequest request, WriteCost cost, LocalMember.Answer answer) {
         if (!stage.compareAndSet(Stage.NEEDS_MEMORY, Stage.NEEDS_TURN)) {
             return;
         }
+        SpaceQueue.Claim claim = waiting.quota().maybeClaim(request);
+        if (claim == null) {
+            askTurn(request, cost, answer);
+            return;
+        }
+        space = claim;
+        call.context().whenOver(() -> {
+            if (stage.get() != Stage.PROPOSED) {
+                claim.end();
+            }
+        });
+        if (claim.maybeReserve()) {
+            askTurn(request, cost, answer);
+            return;
+        }
+        beginWait();
+        claim.await(() -> call.loop().execute(call.guarded(() -> askTurn(request, cost, answer))),
+                this::fail);
+    }
+
+    private void askTurn(InternalRaftRequest request, WriteCost cost, LocalMember.Answer answer) {
         Ticket ticket = call.ticket();
         long bytes = (long) request.getSerializedSize() + call.caller().user().length();
         Lane lane = cost.lane(bytes);
@@ -113,10 +139,25 @@ public final class WriteCall {
         }
         Stage before = stage.getAndSet(Stage.ANSWERED);
         waiting.remove(this);
+        endSpace();
         if (before != Stage.ANSWERED) {
             call.fail(hasLeader || before == Stage.PROPOSED
                     ? EtcdError.TIMEOUT
                     : EtcdError.NEVER_PROPOSED);
+        }
+    }
+
+    private void fail(EtcdError error) {
+        waiting.remove(this);
+        if (stage.getAndSet(Stage.ANSWERED) != Stage.ANSWERED) {
+            call.fail(error);
+        }
+    }
+
+    private void endSpace() {
+        SpaceQueue.Claim claim = space;
+        if (claim != null) {
+            claim.end();
         }
     }
 
@@ -142,6 +183,7 @@ public final class WriteCall {
             } finally {
                 if (!isProposed) {
                     turn.end();
+                    endSpace();
                 }
             }
         }
@@ -168,6 +210,7 @@ public final class WriteCall {
         /** Returns whether the client still needs the result. */
         private boolean end() {
             turn.end();
+            endSpace();
             if (hasWaited) {
                 waiting.remove(WriteCall.this);
             }

@@ -99,6 +99,7 @@ final class ClientServices implements AutoCloseable {
         Authentication authentication = new Authentication(member, auth, passwords,
                 parts.tokens());
         Quota quota = new Quota(member);
+        quota.start();
         LeaseService lease = new LeaseService(member, quota, platform.newRandom(),
                 parts.leader());
         ranges = new LongRanges();

@@ -42,7 +42,7 @@ public final class KvService {
         this.member = member;
         this.quota = quota;
         this.reads = new KvReads(member, ranges, access);
-        this.writes = new KvWrites(member, ranges, access);
+        this.writes = new KvWrites(member, quota, ranges, access);
     }
 
     public void range(RequestContext context, RangeRequest request,

@@ -60,7 +60,7 @@ public final class LeaseService {
             LeaderCalls leader) {
         this.member = member;
         this.quota = quota;
-        this.waiting = new WaitingWrites(member);
+        this.waiting = new WaitingWrites(member, quota);
         this.revocations = new RevocationTurns(waiting);
         this.random = random;
         this.leader = leader;

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -289,6 +290,18 @@ class FactsTest {
                 Observed.NAMES);
         assertThat(found()).containsExactly("warning space: m1 uses 80 B of its quota of 100 B",
                 "problem alarms: NOSPACE on m2: the cluster refuses writes");
+        assertThat(advice()).contains("--auto-compaction-mode=size");
+    }
+
+    @Test
+    void memberThatCompactsBySizeWarnsOnlyOfItsCurrentKeys() {
+        member.store = new StoreFacts(99, 100, 0, OptionalLong.of(79), List.of(), Observed.NAMES);
+        assertThat(found()).isEmpty();
+        member.store = new StoreFacts(99, 100, 0, OptionalLong.of(80), List.of(), Observed.NAMES);
+        assertThat(found())
+                .containsExactly(
+                        "warning space: m1 uses 80 B of its quota of 100 B for current keys");
+        assertThat(advice()).startsWith("Delete keys");
     }
 
     @Test
@@ -302,7 +315,8 @@ class FactsTest {
 
     @Test
     void graceAfterAnUpgradeNamesTheQuotaThatEndsIt() {
-        member.store = new StoreFacts(300, 100, 600, List.of(), Observed.NAMES);
+        member.store = new StoreFacts(300, 100, 600, OptionalLong.empty(), List.of(),
+                Observed.NAMES);
         assertThat(found()).containsExactly("warning space: m1 uses 300 B of its quota of 100 B");
         assertThat(advice()).contains("writes are still accepted",
                 "--quota-backend-bytes to 600 or more");
