@@ -96,6 +96,7 @@ class DemoConsoleIT {
         assertThat(about.get("console").getAsString()).isEqualTo("on");
         assertThat(about.has("demo")).isFalse();
         about.addProperty("demo", true);
+        about.addProperty("trickleAddress", "127.0.0.2");
         assertThat(json(demo.get("/console/api/about"))).isEqualTo(about);
         assertThat(demo.post(at("m1") + "/demo/members/m1/kill", "").statusCode()).isEqualTo(404);
     }

@@ -83,8 +83,10 @@ final class Controls {
         var state = new JsonObject();
         state.add("members", all);
         state.addProperty("shown", shown.orElse(""));
+        Optional<String> failure = trickle.failure();
         state.addProperty("trickle",
-                trickle.isFailing() ? "failing" : trickle.isOn() ? "on" : "off");
+                failure.isPresent() ? "failing" : trickle.isOn() ? "on" : "off");
+        failure.ifPresent(why -> state.addProperty("trickleFailure", why));
         return state;
     }
 

@@ -52,7 +52,7 @@ public final class Demo {
             awaitServing(client);
         }
         try (var client = new EtcdClient(endpoints, STATUS_TIMEOUT_MILLIS)) {
-            var controls = new Controls(members, Trickle.start(members, endpoints));
+            var controls = new Controls(members, Trickle.start(members));
             explain(endpoints, new DemoConsole(members, controls).open());
             watch(client);
         }

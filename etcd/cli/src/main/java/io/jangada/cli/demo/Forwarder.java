@@ -95,6 +95,7 @@ final class Forwarder {
 
     private void sendAbout(Exchange exchange) {
         about.addProperty("demo", true);
+        about.addProperty("trickleAddress", Trickle.ADDRESS);
         exchange.send(about);
     }
 
