@@ -1,6 +1,6 @@
 // The flow view: one member's parts with their figures, the logs of all members, and single requests step by step.
 import {fill, h} from "./dom.js";
-import {absence} from "./members.js";
+import {roleOf} from "./members.js";
 import {partFigures} from "./part-figures.js";
 import {flows, parts} from "./parts.js";
 import {picture} from "./picture.js";
@@ -11,7 +11,7 @@ import {stepFigures} from "./step-figures.js";
 /** @import {Moment} from "./story.js" */
 /** @import {About, View} from "./types.js" */
 
-const hint = "Each component shows its name in etcd and its class in Jangada. Select a name to see what the component does.";
+const hint = "The components have their names from etcd. Select a name to see what the component does, and its class in Jangada.";
 
 /**
  * Buttons of which one is pressed.
@@ -45,7 +45,7 @@ export function flowView({about}) {
   /** The ID of the member that the user has selected, and the name of the member that took the last step shown. */
   let chosen = "", acting = "";
   const whose = h("p", {class: "pictured"});
-  const drawing = picture(part => highlight(`${parts[part].name} ${parts[part].about}`, part, ""));
+  const drawing = picture(part => highlight(`${parts[part].name} (${parts[part].type}) ${parts[part].about}`, part, ""));
   const memberTabs = tabs("Member", id => {
     chosen = id;
     redraw();
@@ -110,7 +110,7 @@ export function flowView({about}) {
     const {figures, busy} = partFigures(member, peer => members.find(one => one.id === peer)?.name ?? peer);
     drawing.show(figures, busy);
     fill(whose, "Inside ", h("strong", null, member.name),
-      !member.answers && h("span", {class: "problem"}, ` – ${absence(member)}`));
+      !member.answers && h("span", {class: "problem"}, ` – ${roleOf(member)}`));
   }
 
   moved(null);

@@ -6,7 +6,8 @@ import {narrow, wide} from "./plans.js";
 /** @import {Child} from "./dom.js" */
 /** @import {Plan} from "./plans.js" */
 
-const phone = matchMedia("(max-width: 860px)");
+/** In a narrower window, the text of the wide plan would be too small. flow.css has the same limit. */
+const phone = matchMedia("(max-width: 1119px)");
 
 /**
  * @param {HTMLElement} element

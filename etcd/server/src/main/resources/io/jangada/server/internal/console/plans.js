@@ -35,23 +35,23 @@ export const wide = {
 
 /** @type {Plan} */
 export const narrow = {
-  name: "narrow", width: 360, height: 1030,
+  name: "narrow", width: 360, height: 1140,
   boxes: {
-    client: [0, 16, 72, 170], network: [78, 16, 204, 170], machine: [288, 16, 72, 170],
-    raftNode: [0, 206, 360, 396], Propose: [5, 246, 76, 84], receive: [87, 246, 72, 84], Ready: [165, 246, 168, 128],
-    WAL: [198, 394, 135, 62], Storage: [198, 476, 135, 42], Advance: [268, 538, 87, 56],
-    Node: [0, 618, 360, 130], propc: [5, 656, 76, 84], recvc: [87, 656, 72, 84], readyc: [165, 656, 84, 84], advancec: [268, 656, 87, 84],
-    raft: [0, 764, 360, 266], Step: [5, 802, 154, 130],
-    raftLog: [180, 802, 175, 222], append: [188, 832, 159, 30], unstable: [188, 882, 159, 44],
+    client: [0, 16, 66, 280], network: [70, 16, 218, 280], machine: [292, 16, 68, 280],
+    raftNode: [0, 316, 360, 412], Propose: [5, 346, 76, 84], receive: [87, 346, 72, 84], Ready: [165, 346, 168, 152],
+    WAL: [198, 520, 135, 72], Storage: [198, 612, 135, 54], Advance: [268, 686, 87, 34],
+    Node: [0, 744, 360, 114], propc: [5, 774, 76, 76], recvc: [87, 774, 72, 76], readyc: [165, 774, 84, 76], advancec: [268, 774, 87, 76],
+    raft: [0, 874, 360, 266], Step: [5, 904, 154, 130],
+    raftLog: [180, 904, 175, 230], append: [188, 934, 159, 30], unstable: [188, 984, 159, 44],
   },
   arrows: {
-    "client Propose": "30,186 30,246", "Propose propc": "30,330 30,656", "propc Step": "30,740 30,802",
-    "network receive": "135,186 135,246", "receive recvc": "135,330 135,656", "recvc Step": "135,740 135,802",
-    "Step append": "159,847 188,847", "append unstable": "310,862 310,882",
-    "raft readyc": "182,764 182,740", "readyc Ready": "182,656 182,374", "Ready network": "225,246 225,186",
-    "Ready WAL": "312,374 312,394", "WAL Storage": "312,456 312,476", "Storage Advance": "312,518 312,538",
-    "Ready machine": "312,246 312,186", "machine Advance": "345,186 345,538", "machine client": "324,16 324,2 36,2 36,16",
-    "Advance advancec": "312,594 312,656", "advancec raftLog": "312,740 312,802", "raftLog Storage": "258,802 258,518",
+    "client Propose": "30,296 30,346", "Propose propc": "30,430 30,774", "propc Step": "30,850 30,904",
+    "network receive": "135,296 135,346", "receive recvc": "135,430 135,774", "recvc Step": "135,850 135,904",
+    "Step append": "159,949 188,949", "append unstable": "310,964 310,984",
+    "raft readyc": "182,874 182,850", "readyc Ready": "182,774 182,498", "Ready network": "225,346 225,296",
+    "Ready WAL": "324,498 324,520", "WAL Storage": "312,592 312,612", "Storage Advance": "312,666 312,686",
+    "Ready machine": "312,346 312,296", "machine Advance": "345,296 345,686", "machine client": "324,16 324,2 36,2 36,16",
+    "Advance advancec": "312,720 312,774", "advancec raftLog": "312,850 312,904", "raftLog Storage": "258,904 258,666",
   },
-  words: [["raft only reads", 220, 560], ["raftNode writes both", 252, 384]],
+  words: [["only reads", 220, 696], ["raftNode writes both", 252, 509]],
 };
