@@ -56,6 +56,9 @@ class ClientsViewTest {
 
         assertThat(page.locator("tbody")).containsText("user " + SCRIPT);
         assertThat(page.locator("main script")).hasCount(0);
+        String name = cluster.members().getFirst().name();
+        assertThat(page.locator("#standing")).hasText(name + ": leader");
+        assertThat(page.locator(".lead")).containsText(name + " had");
         Pages.hasNoWordsOfJavaScript(page);
         page.screenshot(new Page.ScreenshotOptions()
                 .setPath(Pages.PICTURES.resolve("console-clients.png")));
@@ -85,9 +88,7 @@ class ClientsViewTest {
 
     private Page openAs(String user) {
         Page page = pages.open(cluster.endpoints().getFirst(), "clients", 1280, ColorScheme.LIGHT);
-        page.locator(".login input").first().fill(user);
-        page.locator(".login input[type=password]").fill("right");
-        page.keyboard().press("Enter");
+        Pages.logIn(page, user, "right");
         return page;
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.jangada.console.Pages.screenshot;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -10,6 +11,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.jangada.testkit.EtcdExtension;
 import io.jangada.testkit.EtcdMember;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +54,8 @@ class ClusterViewTest {
         Locator heap = page.locator(".chart").last().locator("strong");
         assertThat(heap).containsText(new String[]{"iB", "iB", "iB"});
         members.get(1).kill();
-        assertThat(heap).containsText(new String[]{"iB", "down since", "iB"});
+        assertThat(heap).containsText(new String[]{"iB", "unreachable since", "iB"});
+        assertThat(page.locator(".omitted")).containsText("leave out " + members.get(1).name());
         assertThat(page.locator("#quorum")).isEmpty();
         String downSince = heap.nth(1).innerText().replaceAll(".* ", "");
         members.get(2).kill();
@@ -66,7 +69,7 @@ class ClusterViewTest {
 
         page.reload();
         assertThat(page.locator(".away").first())
-                .containsText(Pattern.compile("down since .*" + downSince));
+                .containsText(Pattern.compile("unreachable since .*" + downSince));
         everyPageShowsTheLostQuorum(page);
         ETCD.cluster().startAll();
         assertThat(page.locator("#quorum")).isEmpty();
@@ -78,7 +81,7 @@ class ClusterViewTest {
         Locator banner = page.locator("#quorum").getByText("Quorum lost");
         for (String view : List.of("Data", "Clients", "Cluster", "Overview", "Flow")) {
             Pages.visit(page, view);
-            page.waitForResponse(Pattern.compile("/api/(member|cluster)$"), () -> {});
+            page.waitForResponse(Pattern.compile("/api/cluster$"), () -> {});
             assertThat(banner).isInViewport();
         }
         screenshot(page, "quorum-lost");
@@ -87,9 +90,68 @@ class ClusterViewTest {
         page.route("**/api/cluster", Route::abort);
         assertThat(page.locator("#standing")).hasText("No response");
         assertThat(banner).isHidden();
-        page.evaluate("import('/console/api.js').then(api => api.askForLogin())");
-        assertThat(page.locator("h1")).hasText("Log in");
+        page.unrouteAll();
         assertThat(banner).isInViewport();
+    }
+
+    @Test
+    void flowIsLegibleOnEveryScreenWithAMemberDown() throws Exception {
+        EtcdMember leader = ETCD.cluster().leader();
+        EtcdMember own = ETCD.cluster().members().stream().filter(one -> !one.equals(leader))
+                .findFirst().orElseThrow();
+        Page page = pages.open(own.endpoint(), "flow", 1280, ColorScheme.LIGHT);
+        JsonApi.put(own.endpoint(), "k", "v");
+        assertThat(page.locator(".log:not(.old)")).hasCount(3);
+        leader.kill();
+        try {
+            assertThat(page.locator(".absence")).containsText("unreachable since");
+            assertThat(page.locator(".log .chip.main")).hasCount(1);
+            for (int width : List.of(1280, 1120, 900, 390, 1440)) {
+                page.setViewportSize(width, 800);
+                for (EtcdMember shown : List.of(leader, own)) {
+                    Pages.button(page, shown.name()).click();
+                    screenshot(page, "flow-" + width + (shown.equals(leader) ? "-down" : ""));
+                    Pages.flowIsLegible(page);
+                }
+            }
+        } finally {
+            ETCD.cluster().startAll();
+            ETCD.cluster().awaitReady();
+        }
+    }
+
+    @Test
+    void chartsShowWhatHappenedInOtherViewsAndHaveGapsWithoutSamples() throws Exception {
+        URI member = ETCD.cluster().leader().endpoint();
+        Page page = pages.open(member, "data", 1280, ColorScheme.LIGHT);
+        page.evaluate("""
+                () => {
+                  const Plot = uPlot, plots = [];
+                  window.uPlot = function (...all) { return plots[plots.push(new Plot(...all)) - 1]; };
+                  window.writes = () => plots[0]?.data[1].map(rate => rate === null ? '-' : rate > 0 ? 'w' : '0').join('') ?? '';
+                }""");
+        // The test writes between two samples, however long the first poll takes.
+        for (int i = 0; i < 3; i++) {
+            page.waitForResponse("**/api/cluster", () -> {});
+            JsonApi.put(member, "k", "v");
+        }
+        page.waitForResponse("**/api/cluster", () -> {});
+        Pages.visit(page, "Cluster");
+        page.waitForFunction("() => /w.*0$/.test(writes())");
+
+        Pages.passAMinute(page);
+        page.waitForFunction("() => /w.*0-+0+$/.test(writes())");
+        assertThat(page.evaluate("""
+                async () => {
+                  const {seen} = await import('/console/members.js'), {flows} = await import('/console/figures.js');
+                  const cluster = await (await fetch('/console/api/cluster')).json(), old = cluster.members.find(one => one.self);
+                  const rateAfter = (millis, changes) => {
+                    const figures = {...old.figures, millis: old.figures.millis + millis, ...changes};
+                    const [now, before] = seen(seen([], {members: [old]}), {members: [{...old, figures}]})[0].history;
+                    return String(flows(before, now).writeRate);
+                  };
+                  return [rateAfter(1000), rateAfter(60_000), rateAfter(1000, {times: {}})].join();
+                }""")).as("the rate after a second, a pause and a restart").isEqualTo("0,null,null");
     }
 
     /* The test kit cannot force a member, so the test edits the member's answer. */

@@ -159,9 +159,9 @@ class ConsolePageTest {
                 "quorum asked", "confirmed", "index known", "applied", "read", "answered");
 
         Pages.trace(page, "The next write");
-        assertThat(page.locator(".caption")).containsText("Waiting up to a minute");
-        put(follower, "of another client", "v");
-        assertThat(stepsOf(page, "of another client")).containsSubsequence("received", "proposed",
+        assertThat(page.locator(".caption")).containsText("--endpoints=" + follower + " put");
+        put(follower, "clé d'un client", "v");
+        assertThat(stepsOf(page, "clé d'un client")).containsSubsequence("received", "proposed",
                 "forwarded", "appended", "sent", "appended", "fsync", "acknowledged", "committed",
                 "applied", "answered");
     }

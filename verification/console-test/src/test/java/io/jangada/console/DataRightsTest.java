@@ -3,16 +3,17 @@ package io.jangada.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.jangada.console.JsonApi.base64;
+import static io.jangada.console.JsonApi.enableUsers;
 import static io.jangada.console.JsonApi.post;
+import static io.jangada.console.JsonApi.postAsRoot;
 import static io.jangada.console.JsonApi.put;
-import static io.jangada.console.Pages.PICTURES;
 import static io.jangada.console.Pages.button;
+import static io.jangada.console.Pages.logIn;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ClientCertificate;
-import com.microsoft.playwright.options.ColorScheme;
 import io.jangada.network.tls.PeerTls;
 import io.jangada.network.tls.TestAuthority;
 import io.jangada.server.EtcdServer;
@@ -20,7 +21,6 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerOptions;
 import io.jangada.server.config.TlsConfig;
 import io.jangada.server.config.TlsSide;
-import io.jangada.testkit.EtcdCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,12 +71,6 @@ class DataRightsTest {
     private static void allow(String type, String key, String end) throws Exception {
         post(plain(), "auth/role/grant", "{'name': 'shop', 'perm': {'permType': '" + type
                 + "', 'key': '" + base64(key) + "', 'range_end': '" + base64(end) + "'}}");
-    }
-
-    private static void enableUsers(URI member) throws Exception {
-        post(member, "auth/user/add", "{'name': 'root', 'password': 'right'}");
-        post(member, "auth/user/grant", "{'user': 'root', 'role': 'root'}");
-        post(member, "auth/enable", "{}");
     }
 
     @AfterAll
@@ -136,40 +130,43 @@ class DataRightsTest {
         assertThat(page.getByText("You do not have read permission for any key.")).isVisible();
 
         button(page, "Log in with a password").click();
-        logIn(page, "right");
+        logIn(page, "root", "right");
         assertThat(button(page, "secret")).isVisible();
     }
 
     @Test
-    void withUsersThePageAsksForAPassword() throws Exception {
-        try (EtcdCluster alone = EtcdCluster.of(1)) {
-            URI member = alone.leader().endpoint();
-            put(member, "hidden", "");
-            enableUsers(member);
-            pages.excuse("Failed to load resource: .* status of 40[01].*");
-            Page page = pages.open(member, "data", 390, ColorScheme.LIGHT);
+    void certificateOpensEveryViewAndRootStays() throws Exception {
+        pages.excuse("Failed to load resource: .* status of 400.*");
+        Page page = openAs("root");
+        button(page, "Users and roles").click();
+        pages.agree(page.locator("tr:has-text('root') button"));
+        assertThat(page.locator("main")).containsText("The root user and the root role must stay");
 
-            logIn(page, "wrong");
-            assertThat(page.locator("main").getByRole(AriaRole.ALERT))
-                    .containsText("invalid user ID or password");
-            page.screenshot(new Page.ScreenshotOptions()
-                    .setPath(PICTURES.resolve("console-login-390.png")));
-            logIn(page, "right");
-            button(page, "hidden").click();
-            assertThat(page.getByText("The value is empty.")).isVisible();
-            assertThat(page.getByText("This console is read-only.")).isVisible();
-            assertThat(page.locator("textarea")).hasCount(0);
-            page.locator("#leave").click();
-            assertThat(page.getByLabel("Password")).isVisible();
-            assertThat(button(page, "hidden")).hasCount(0);
-            page.close();
-        }
+        Pages.visit(page, "Clients");
+        assertThat(page.locator("main")).containsText("m had");
+        Pages.visit(page, "Overview");
+        button(page, "Play a put").click();
+        assertThat(page.locator(".story .title")).containsText("Put");
+        assertThat(page.locator(".story .title .problem")).hasCount(0);
+        assertThat(page.locator("#leave")).isHidden();
     }
 
-    private static void logIn(Page page, String password) {
-        page.getByLabel("Username").fill("root");
-        page.getByLabel("Password").fill(password);
-        page.keyboard().press("Enter");
+    @Test
+    void revokedPermissionLeavesTheOtherKeys() throws Exception {
+        pages.excuse("Failed to load resource: .* status of 403.*");
+        Page page = openAs("alice");
+        assertThat(page.locator(".heads")).containsText("2 keys");
+
+        postAsRoot(plain(), "auth/role/revoke",
+                "{'role': 'shop', 'key': '" + base64("apps/motd") + "'}");
+        try {
+            button(page, "Show").click();
+            assertThat(page.locator(".heads")).containsText("1 key");
+            assertThat(page.locator("main .problem:visible")).hasCount(0);
+        } finally {
+            postAsRoot(plain(), "auth/role/grant",
+                    "{'name': 'shop', 'perm': {'key': '" + base64("apps/motd") + "'}}");
+        }
     }
 
     private Page openAs(String commonName) throws Exception {

@@ -15,6 +15,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.jangada.testkit.EtcdCluster;
@@ -140,8 +141,9 @@ class DataViewTest {
         assertThat(page.getByText("Saved at revision")).isVisible();
         assertThat(keys.get("shared")).contains("mine");
 
-        keys.deleteAll();
         page.getByLabel("New value").fill("late");
+        keys.deleteAll();
+        assertThat(page.getByText("This key was deleted")).isVisible();
         button(page, "Save").click();
         assertThat(page.getByText("Another client deleted the key")).isVisible();
         assertThat(keys.get("shared")).isEmpty();
@@ -160,6 +162,7 @@ class DataViewTest {
         assertThat(keys.get("taken")).contains("first");
 
         name.fill("free\\xff");
+        page.getByLabel("Escapes").check();
         button(page, "Create").click();
         assertThat(button(page, "free\\xff")).isVisible();
         assertThat(keys.get("free\377")).contains("mine");
@@ -168,6 +171,7 @@ class DataViewTest {
         assertThat(pages.decline(button(page, "Delete the key")))
                 .isEqualTo("Delete the key taken?");
         keys.put("taken", "second");
+        assertThat(button(page, "Open the new version")).isVisible();
         pages.agree(button(page, "Delete the key"));
         assertThat(page.getByText("Nothing was deleted")).isVisible();
         assertThat(keys.get("taken")).contains("second");
@@ -178,21 +182,120 @@ class DataViewTest {
     }
 
     @Test
-    void saveWithoutAnAnswerCanBeRepeated() {
-        keys.put("k", "old");
+    void everyChangeWithoutAResponseSaysSoAndCanBeRetried() throws Exception {
+        post(member, "lease/grant", "{'ID': 9, 'TTL': 3600}");
         Page page = open();
-        openKey(page, "k");
-        page.getByLabel("New value").fill("new");
-        pages.excuse("Failed to load resource: net::.*");
-        page.route("**/kv/txn", route -> {
-            route.fetch();
-            route.abort();
-        }, new Page.RouteOptions().setTimes(1));
+        Locator unknown = page.getByText(
+                "may or may not have happened: the connection to the member failed. It is safe to retry.");
+        button(page, "New key").click();
+        page.getByRole(AriaRole.TEXTBOX, named("Key")).fill("k");
+        for (String action : List.of("Create", "Save")) {
+            page.getByLabel("New value").fill(action);
+            pages.loseResponse(page, "kv/txn");
+            button(page, action).click();
+            assertThat(unknown).isVisible();
+            button(page, action).click();
+            assertThat(page.locator(".news")).hasText("The key already has this value.");
+            assertThat(page.locator(".value pre")).hasText(action);
+        }
+        pages.loseResponse(page, "kv/txn");
+        pages.agree(button(page, "Delete the key"));
+        assertThat(page.getByText("There are no keys.")).isVisible();
 
-        button(page, "Save").click();
-        assertThat(page.getByText("may or may not have happened")).isVisible();
-        button(page, "Save").click();
-        assertThat(page.getByText("The key already has this value")).isVisible();
+        button(page, "Leases").click();
+        pages.loseResponse(page, "lease/revoke");
+        pages.agree(button(page, "Revoke"));
+        assertThat(unknown).isVisible();
+        assertThat(page.getByText("There are no leases.")).isVisible();
+
+        button(page, "Users and roles").click();
+        page.getByRole(AriaRole.FORM, named("Add a role")).getByLabel("Name").fill("r");
+        pages.loseResponse(page, "auth/role/add");
+        button(page, "Add a role").click();
+        assertThat(unknown).isVisible();
+        assertThat(page.getByRole(AriaRole.ROWHEADER)).hasText("r");
+        post(member, "auth/role/delete", "{'role': 'r'}");
+    }
+
+    @Test
+    void everyReadThatFailsOffersARetry() {
+        keys.putAll(List.of("a/1", "b").stream(), "v");
+        pages.excuse("Failed to load resource: net::.*");
+        Page page = open();
+        assertThat(page.locator(".tree")).containsText("2 keys");
+        assertThat(page.locator(".tree")).not().containsText("…");
+
+        for (List<String> read : List.of(List.of("a/", "kv/range", "a/14 B14 B"),
+                List.of("b", "kv/range", "Modified at"), List.of("Space", "space", "in use"),
+                List.of("Leases", "lease/leases", "no leases"),
+                List.of("Users and roles", "auth/status", "is disabled"),
+                List.of("Keys", "kv/range", "2 keys"))) {
+            String pattern = "**/v3/" + read.get(1);
+            page.route(pattern, Route::abort);
+            button(page, read.get(0)).click();
+            assertThat(page.getByText("The connection to the member failed.").first()).isVisible();
+            assertThat(page.locator("main")).not().containsText("Reading");
+            assertThat(page.locator("main")).not().containsText(read.get(2));
+            page.unroute(pattern);
+            button(page, "Retry").last().click();
+            assertThat(page.locator("main")).containsText(read.get(2));
+        }
+    }
+
+    @Test
+    void listAndOpenKeyFollowDeletions() throws Exception {
+        post(member, "lease/grant", "{'ID': 8, 'TTL': 3600}");
+        keys.put("hit leased", "", 8);
+        keys.putAll(List.of("hit one", "hit two").stream(), "v");
+        Page page = open();
+        openKey(page, "hit leased");
+
+        post(member, "lease/revoke", "{'ID': 8}");
+        assertThat(page.locator(".news")).hasText("This key was deleted, or its lease has ended.");
+        assertThat(page.locator(".heads")).containsText("2 keys");
+        keys.put("other", "");
+        button(page, "Refresh").click();
+        assertThat(page.locator(".heads")).containsText("3 keys");
+
+        page.getByLabel("Search text").fill("hit");
+        button(page, "Show").click();
+        assertThat(page.locator(".hits li")).hasCount(2);
+        openKey(page, "hit one");
+        pages.agree(button(page, "Delete the key"));
+        assertThat(page.locator(".hits li")).hasText(new String[]{"hit two"});
+        page.getByLabel("New value").fill("again");
+        button(page, "Create").click();
+        assertThat(page.locator(".hits li")).hasText(new String[]{"hit one", "hit two"});
+    }
+
+    @Test
+    void newKeyKeepsItsNameAndItsBackslashes() {
+        String path = "v/C:\\x64\\bin";
+        Page page = open();
+        button(page, "New key").click();
+        Locator name = page.getByRole(AriaRole.TEXTBOX, named("Key"));
+        name.fill(path);
+        Pages.visit(page, "Clients");
+        Pages.visit(page, "Data");
+        assertThat(name).hasValue(path);
+
+        page.getByLabel("New value").fill("a\\x00b");
+        assertThat(page.locator(".notation")).containsText("a backslash is stored as typed");
+        button(page, "Create").click();
+        assertThat(page.getByText("Saved at revision")).isVisible();
+        assertThat(keys.get(path)).contains("a\\x00b");
+
+        button(page, "New key").click();
+        name.fill(path);
+        page.getByLabel("New value").fill("a\\x00b");
+        page.getByLabel("Escapes").check();
+        assertThat(page.locator(".notation")).containsText("\\xNN is one byte");
+        button(page, "Create").click();
+        assertThat(page.getByText("Saved at revision")).isVisible();
+        assertThat(keys.get("v/C:d\\bin")).contains("a\0b");
+
+        page.getByLabel("Key prefix").fill(path);
+        assertThat(page.locator(".escapes")).containsText("this means v/C:d\\bin.");
     }
 
     @Test
@@ -260,8 +363,11 @@ class DataViewTest {
         assertThat(page.locator(".diff > *")).hasText(new String[]{"- a\\x0d", "+ b"});
         page.getByLabel("From revision").fill(String.valueOf(first));
         button(page, "Compare").click();
-        assertThat(page.getByText("required revision has been compacted")).isVisible();
+        assertThat(page.getByText("This revision was compacted.")).isVisible();
         assertThat(page.locator(".diff")).hasCount(0);
+        page.getByLabel("From revision").fill("9".repeat(20));
+        button(page, "Compare").click();
+        assertThat(page.getByText("The store has not reached this revision yet.")).isVisible();
     }
 
     @Test
@@ -321,14 +427,10 @@ class DataViewTest {
 
     /** The checks are in a script, because they call the page's functions thousands of times. */
     @Test
-    void bytesFormatsAndDifferencesAreExact() throws Exception {
+    void bytesFormatsAndDifferencesAreExact() {
         int seed = Integer.getInteger("jangada.seed", 1);
         System.out.println("seed " + seed);
-        try (var script = DataViewTest.class.getResourceAsStream("data-checks.js")) {
-            assertThat(open().evaluate(new String(script.readAllBytes(), StandardCharsets.UTF_8),
-                    seed))
-                    .isEqualTo(List.of());
-        }
+        assertThat(Pages.run(open(), "data-checks.js", seed)).isEqualTo(List.of());
     }
 
     private Page open() {

@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class FlowViewTest {
     @Test
     void theFirstScreenShowsMessagesAPutAndAFailover() throws IOException {
         Page page = open(demo.url(), 1280, ColorScheme.LIGHT);
-        page.setViewportSize(1280, 820);
+        page.setViewportSize(1280, 860);
         Animation film = new Animation();
         String leader = awaitWhole(page);
         assertThat(page.locator("main :is(button, input):visible")).hasCount(6);
@@ -97,7 +98,8 @@ class FlowViewTest {
 
         Pages.visit(page, "Overview");
         fault(page, "Kill", leader);
-        assertThat(log(page, leader)).containsText(Pattern.compile("Jangada \\d.*down since"));
+        assertThat(log(page, leader))
+                .containsText(Pattern.compile("Jangada \\d.*unreachable since"));
         assertThat(
                 page.locator(".message.dropped[data-to=" + leader + "] b"))
                 .hasText(new String[]{"MsgHeartbeat"});
@@ -129,6 +131,37 @@ class FlowViewTest {
         assertThat(Pages.button(page, "Kill m2")).isHidden();
     }
 
+    @Test
+    void theLoginHasTheFaultMenusAndSaysWhyTheBackgroundWritesFail() throws Exception {
+        pages.excuse("Failed to load resource: .*400.*");
+        Page page = open(demo.url(), 1280, ColorScheme.LIGHT);
+        awaitWhole(page);
+        URI member = URI.create(clientUrl(page, "m1").toString());
+        page.getByLabel("Background writes").check();
+        Pages.visit(page, "Clients");
+        assertThat(page.locator("tbody")).containsText("127.0.0.2 (background writes)");
+
+        JsonApi.enableUsers(member);
+        try {
+            assertThat(page.locator(".login")).containsText(
+                    "The background writes are failing: authentication is enabled");
+            fault(page, "Partition", "m2");
+            fault(page, "Freeze", "m3");
+            page.reload();
+            assertThat(page.getByText("A login needs a quorum.")).isVisible();
+            screenshot(page, "login-demo");
+            fault(page, "Reconnect", "m2");
+            fault(page, "Resume", "m3");
+            assertThat(page.getByText("A login needs a quorum.")).isHidden();
+            Pages.logIn(page, "root", "right");
+            Pages.visit(page, "Overview");
+            page.getByLabel("Background writes").uncheck();
+            awaitWhole(page);
+        } finally {
+            JsonApi.disableUsers(member);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"1440, LIGHT", "1440, DARK", "390, LIGHT", "390, DARK"})
     void aPutPassesAllFlowsAndTheLogsConvergeAfterAnElection(int width, ColorScheme scheme) {
@@ -147,6 +180,7 @@ class FlowViewTest {
                 .anyMatch(step -> step.matches("applying m. applied.*"));
         page.locator(".track [title=written]").first().click();
         screenshot(page, "put-" + name);
+        Pages.flowIsLegible(page);
 
         Pages.button(page, "Close").click();
         fault(page, "Kill", leader);
@@ -154,12 +188,14 @@ class FlowViewTest {
         assertThat(page.locator(".heading .lead"))
                 .hasText(Pattern.compile("^(?!" + leader + ")m. is the leader"));
         assertThat(page.locator(".log:not(.old) .progress").getByText("replicate")).hasCount(1);
-        assertThat(log(page, leader)).containsText(Pattern.compile("down since .*\\d\\d:\\d\\d"));
+        assertThat(log(page, leader))
+                .containsText(Pattern.compile("unreachable since .*\\d\\d:\\d\\d"));
         assertThat(log(page, leader).locator(".body")).hasCSS("filter", "none");
         assertThat(log(page, leader).locator(".entry.committed").last()).hasCSS("background-image",
                 Pattern.compile("^repeating"));
         showsOnlyWholeReadys(page);
         screenshot(page, "killed-" + name);
+        Pages.flowIsLegible(page);
         Pages.trace(page, "The last election");
         assertThat(page.locator(".story .title")).containsText("is elected");
         assertThat(walk(page).stream().map(step -> step.replaceAll("^\\S+ \\S+ |\\..*", "")))
@@ -297,7 +333,7 @@ class FlowViewTest {
         assertThat(log(page, other).locator(".progress")).containsText("replicate");
         assertThat(log(page, cut).locator(".progress")).containsText("match " + behind + ",");
         assertThat(page.locator(".trips [data-peer=" + cut + "]"))
-                .hasText(Pattern.compile("down|–"));
+                .hasText(Pattern.compile("no link|–"));
         assertThat(page.locator(".trips [data-peer=" + other + "]")).containsText("ms");
         screenshot(page, "cut-off");
         fault(page, "Reconnect", cut);

@@ -14,7 +14,10 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.jangada.server.config.ConsoleMode;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.ServerConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +128,42 @@ final class Pages implements BeforeEachCallback, AfterEachCallback {
     static void trace(Page page, String item) {
         button(page, "Trace").click();
         button(page, item).click();
+    }
+
+    /** Fills in the login form, and sends it. */
+    static void logIn(Page page, String user, String password) {
+        page.getByLabel("Username").fill(user);
+        page.getByLabel("Password").fill(password);
+        page.keyboard().press("Enter");
+    }
+
+    /** The member carries out the next call of {@code method}, but the page gets no response. */
+    void loseResponse(Page page, String method) {
+        excuse("Failed to load resource: net::.*");
+        page.route("**/v3/" + method, route -> {
+            route.fetch();
+            route.abort();
+        }, new Page.RouteOptions().setTimes(1));
+    }
+
+    /** Advances the page's clock, as if its tab had been hidden for a minute. */
+    static void passAMinute(Page page) {
+        page.evaluate("() => { const now = Date.now; Date.now = () => now() + 60_000; }");
+    }
+
+    /** Runs the script {@code name} of these tests in the page, and returns its result. */
+    static Object run(Page page, String name, Object argument) {
+        try (var script = requireNonNull(Pages.class.getResourceAsStream(name))) {
+            String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+            return requireNonNull(page.evaluate(text, argument));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** Checks that no text of the Flow view is smaller than 11 px, cut off or covered. */
+    static void flowIsLegible(Page page) {
+        assertThat(run(page, "flow-checks.js", 11)).isEqualTo(List.of());
     }
 
     /** Opens {@code view} without reloading the page. */

@@ -31,6 +31,7 @@ class SpaceViewTest {
             assertThat(page.locator("main")).containsText("would free 200 KiB");
             assertThat(page.locator("tbody").last().locator("tr").first())
                     .containsText("app/\\xff" + Pages.SCRIPT + "300 KiB");
+            assertThat(page.locator("thead").first()).containsText("Keys, incl. deleted");
             Pages.hasNoWordsOfJavaScript(page);
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(Pages.PICTURES.resolve("console-space.png")));

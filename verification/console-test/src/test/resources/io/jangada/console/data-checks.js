@@ -1,6 +1,6 @@
 // Runs in the console's page, and returns the checks of the data view's pure functions that fail.
 async seed => {
-  const {escaped, oneLine, plainNotation, unescaped} = await import("/console/data-bytes.js");
+  const {escaped, oneLine, plainNotation, requestText, unescaped} = await import("/console/data-bytes.js");
   const {difference} = await import("/console/data-diff.js");
   const {formatOf} = await import("/console/data-formats.js");
   const {differenceView, valueView} = await import("/console/data-value.js");
@@ -19,6 +19,9 @@ async seed => {
     expect("one line", unescaped(through(line, oneLine(bytes))), bytes);
     expect("plain text", plain?.read(through(area, plain.write(bytes))) ?? bytes, bytes);
   }
+
+  expect("a traced request", requestText(String.raw`key:"caf\303\251 \377\n\"\\x41\\101" name:a\101 range_end:"\000`),
+    String.raw`key:"café \xff\x0a\x22\x5cx41\101" name:a\101 range_end:"\x00`);
 
   const shared = (one, other) => one.reduce((above, text) => other.reduce((row, next, at) =>
     [...row, text === next ? above[at] + 1 : Math.max(row[at], above[at + 1])], [0]), Array(other.length + 1).fill(0)).at(-1);

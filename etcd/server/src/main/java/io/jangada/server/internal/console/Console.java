@@ -205,7 +205,10 @@ public final class Console {
         });
     }
 
-    /* Needs no user, because the page needs this answer before it can ask for a password. The metrics show a lost quorum to anyone, too. */
+    /*
+     * Needs no user, because the page needs this answer before it can ask for a password. The metrics show a lost quorum to anyone, too, and
+     * any request without a user reveals whether authentication is enabled.
+     */
     private String about() {
         JsonObject about = new JsonObject();
         about.addProperty("console", config.console().text());
@@ -214,6 +217,10 @@ public final class Console {
         about.addProperty("etcd", Versions.ETCD);
         MemberFigures own = figures;
         about.addProperty("quorumLost", own != null && own.isQuorumLost());
+        Serving open = serving;
+        if (open != null) {
+            about.addProperty("auth", open.access.state().enabled());
+        }
         return about.toString();
     }
 }

@@ -41,6 +41,7 @@ record MemberFigures(LocalMember member, ServerMetrics metrics, Network network,
         RaftStatus status = member.status();
         JsonObject row = new JsonObject();
         row.addProperty("id", Ids.text(member.memberId()));
+        row.addProperty("name", member.config().name());
         row.addProperty("release", OwnRelease.NAME);
         row.addProperty("quorumLost", isQuorumLost());
         row.addProperty("millis", member.nanos() / NANOS_PER_MILLI);

@@ -1,4 +1,5 @@
 // The member's answers. The token of a user lives in this module alone: not in the address, not in a cookie, not on disk.
+import {plainWords} from "./errors.js";
 
 /** The time limit of a question that the page repeats. The member waits less than a second for its peers. */
 const briefMillis = 3000;
@@ -29,12 +30,18 @@ export class Refused extends Error {
 }
 
 /**
- * The text of anything that was thrown.
+ * The text of anything that was thrown, in plain words.
  * @param {unknown} error
  */
 export function reason(error) {
-  return error instanceof Error ? error.message : String(error);
+  return error instanceof Refused ? plainWords(error.message) : error instanceof Error ? error.message : String(error);
 }
+
+/**
+ * Each browser has its own words for a connection that fails, and for JSON that breaks off.
+ * @param {unknown} error
+ */
+const ofConnection = error => error instanceof TypeError || error instanceof SyntaxError ? new Error("the connection to the member failed") : error;
 
 /**
  * Runs `work`, and ends it after `millis`.
@@ -48,7 +55,7 @@ async function within(millis, work) {
   try {
     return await work(limit.signal);
   } catch (error) {
-    throw limit.signal.aborted ? limit.signal.reason : error;
+    throw limit.signal.aborted ? limit.signal.reason : ofConnection(error);
   } finally {
     clearTimeout(timer);
   }
@@ -59,13 +66,13 @@ async function within(millis, work) {
  * @param {{method?: string, body?: string, headers?: Record<string, string>, signal: AbortSignal}} options
  */
 async function answer(path, options) {
-  const headers = {...options.headers, ...(token ? {authorization: token} : {})};
+  const sentToken = token, headers = {...options.headers, ...(token ? {authorization: token} : {})};
   // Without credentials, the browser would send no client certificate.
   const response = await fetch(path, {...options, headers, cache: "no-store", credentials: "same-origin"});
   if (!response.ok) {
-    const error = await response.json().catch(() => ({message: `HTTP ${response.status}`}));
-    const message = error.message ?? error.error?.message ?? `HTTP ${response.status}`;
-    if (response.status === 401 || message.includes("user name is empty")) {
+    const error = await response.json().catch(() => ({}));
+    const message = error.message ?? error.error?.message ?? `the member, or a proxy, responded with the HTTP status ${response.status}`;
+    if (sentToken === token && (response.status === 401 || message.includes("user name is empty"))) {
       token = "";
       loginNeeded();
     }
@@ -105,7 +112,19 @@ export function call(method, request = {}, headers = {}) {
 }
 
 /**
- * The same, but it breaks off an answer that is longer than `bytesMax`, and then returns null.
+ * The same for a method that changes something, and does no harm if it runs twice. A failure says whether the change may have happened.
+ * @param {string} method
+ * @param {object} request
+ */
+export function change(method, request) {
+  return call(method, request).catch(error => {
+    throw error instanceof Refused && error.code < 500 ? error
+      : new Error(`The change may or may not have happened: ${reason(error)}. It is safe to retry.`);
+  });
+}
+
+/**
+ * Like `call`, but it breaks off an answer that is longer than `bytesMax`, and then returns null.
  * @param {string} method
  * @param {object} request
  * @param {number} bytesMax
@@ -142,7 +161,7 @@ export async function stream(method, requests, each, signal) {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   while (reader) {
-    const {done, value} = await reader.read();
+    const {done, value} = await reader.read().catch(error => Promise.reject(ofConnection(error)));
     if (done) {
       return;
     }

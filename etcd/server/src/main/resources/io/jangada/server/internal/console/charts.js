@@ -1,51 +1,53 @@
-// Charts of the last ten minutes that the page was open. The member keeps nothing for them.
+// Charts of the last ten minutes. The member keeps nothing for them, so they have a gap wherever the page took no sample.
 import {fill, h, say} from "./dom.js";
-import {flows, joined, perSecond, quantile, size, time} from "./figures.js";
+import {flows, joined, perSecond, quantile, sampleMillisMax, size, time} from "./figures.js";
 import {absence} from "./members.js";
 
 /** @import {Seen} from "./members.js" */
-/** @import {Cluster} from "./types.js" */
 
 /**
- * The cluster between two answers; `at` is in seconds, and the maps are by member ID.
- * @typedef {{at: number, writes: number, reads: number, half: number | null, most: number | null,
+ * The cluster between two answers; `at` is in seconds, and the maps are by member ID. A figure without a sample is null.
+ * @typedef {{at: number, writes: number | null, reads: number | null, half: number | null, most: number | null,
  *   forces: Map<string, number | null>, memory: Map<string, number>}} Sample
  */
 /** @typedef {[name: string, find: (sample: Sample) => number | null | undefined, member?: Seen]} Line */
 /** @typedef {{title: string, format: (value: number) => string, lines: (members: Seen[]) => Line[]}} Chart */
 /** @typedef {Chart & {figure: HTMLElement, names: string, values: HTMLElement[], box?: HTMLElement, plot?: uPlot}} Drawn */
 
-const samplesMax = 600;
+const keptSeconds = 600;
 /** @type {Sample[]} */
-const samples = [];
+let samples = [];
 const clock = new Intl.DateTimeFormat("en", {hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23"});
 const powers = Array.from({length: 40}, (ignored, power) => 2 ** power);
 const dashes = [[], [6, 4], [2, 3], [10, 3, 2, 3], [1, 5]];
 
 /**
- * Remembers what changed between two answers of the cluster.
- * @param {Cluster | undefined} before
- * @param {Cluster} cluster
+ * Remembers what changed between the last two answers of each member.
+ * @param {Seen[]} members
  */
-export function record(before, cluster) {
-  const rows = cluster.members.flatMap(({id, figures}) => {
-    const old = before?.members.find(one => one.id === id)?.figures;
-    return old && figures && old.millis < figures.millis ? [{id, ...flows(old, figures)}] : [];
-  });
-  if (rows.length > 0) {
-    const requests = joined(rows.map(row => row.written));
-    samples.push({
-      at: Date.now() / 1000,
-      writes: rows.reduce((sum, row) => sum + row.writeRate, 0),
-      reads: rows.reduce((sum, row) => sum + row.readRate, 0),
-      half: quantile(requests, 0.5), most: quantile(requests, 0.99),
-      forces: new Map(rows.map(row => [row.id, quantile(row.forces, 0.99)])),
-      memory: new Map(rows.map(row => [row.id, row.now.heapBytes])),
-    });
-    if (samples.length > samplesMax) {
-      samples.shift();
-    }
+export function record(members) {
+  const at = Date.now() / 1000, last = samples.at(-1);
+  if (last && at - last.at > sampleMillisMax / 1000) {
+    samples.push(sampleOf([], (last.at + at) / 2));
   }
+  samples.push(sampleOf(members, at));
+  samples = samples.filter(sample => sample.at > at - keptSeconds && sample.at <= at); // The browser's clock may have gone back.
+}
+
+/**
+ * @param {Seen[]} members
+ * @param {number} at
+ * @returns {Sample}
+ */
+function sampleOf(members, at) {
+  const rows = members.flatMap(({id, answers, history: [now, before]}) => answers && before ? [{id, ...flows(before, now)}] : []);
+  const sum = (/** @type {"writeRate" | "readRate"} */ name) => rows.length === 0 ? null : rows.reduce((all, row) => all + (row[name] ?? 0), 0);
+  const requests = joined(rows.map(row => row.written));
+  return {
+    at, writes: sum("writeRate"), reads: sum("readRate"), half: quantile(requests, 0.5), most: quantile(requests, 0.99),
+    forces: new Map(rows.map(row => [row.id, quantile(row.forces, 0.99)])),
+    memory: new Map(rows.map(row => [row.id, row.now.heapBytes])),
+  };
 }
 
 /** @type {Chart[]} */
@@ -57,11 +59,14 @@ const charts = [
 ];
 
 /**
- * The values of a line. uPlot leaves a gap at null, where the member did not respond, and draws across undefined, where it was idle.
- * @param {Line} line
+ * The places of the values between two gaps. No line passes through them, so each gets a dot.
+ * @param {uPlot} plot
+ * @param {number} series
  */
-function points([, find, member]) {
-  return samples.map(sample => member && !sample.memory.has(member.id) ? null : find(sample) ?? undefined);
+function lonePoints({data}, series) {
+  const has = (/** @type {number} */ at) => typeof data[series][at] === "number";
+  const lone = Array.from(data[0].keys()).filter(at => has(at) && !has(at - 1) && !has(at + 1));
+  return lone.length > 0 ? lone : null;
 }
 
 /**
@@ -103,6 +108,7 @@ export function chartGrid() {
   const drawn = charts.map(chart => ({...chart, figure: h("figure", {class: "panel chart"}), names: "", values: []}));
   /** @type {Seen[]} */
   let members = [];
+  const omitted = h("p", {class: "quiet omitted"});
   const sizes = new ResizeObserver(entries => entries.forEach(entry => {
     drawn.find(one => one.box === entry.target)?.plot?.setSize({width: entry.contentRect.width, height: 170});
   }));
@@ -133,7 +139,8 @@ export function chartGrid() {
       scales: {y: {range: (plot, low, high) => [0, high > 0 ? high * 1.15 : 1]}},
       axes: [{...axis, space: 80, values: (plot, ticks) => ticks.map(tick => clock.format(tick * 1000))},
         {...axis, size: 64, ...(one.format === size ? {incrs: powers} : {}), values: (plot, ticks) => ticks.map(tick => tick === 0 ? "0" : one.format(tick))}],
-      series: [{}, ...lines.map((line, place) => ({stroke: colour(place), width: 2, dash: dashes[place % 5], points: {show: false}}))],
+      series: [{}, ...lines.map((line, place) => ({stroke: colour(place), width: 2, dash: dashes[place % 5],
+        points: {show: false, filter: lonePoints, size: 4, width: 0, fill: colour(place)}}))],
     }, [[], ...lines.map(() => [])], one.box);
     sizes.observe(one.box);
   }
@@ -145,6 +152,8 @@ export function chartGrid() {
     if (!window.uPlot || !last) {
       return;
     }
+    const silent = members.filter(one => !one.answers).map(one => one.name);
+    say(omitted, silent.length > 0 ? `Throughput and write latency now leave out ${silent.join(", ")}.` : "");
     for (const one of drawn) {
       const lines = one.lines(members);
       const names = lines.map(line => line[0]).join("\n");
@@ -157,12 +166,12 @@ export function chartGrid() {
         one.values[place].classList.toggle("problem", member?.answers === false);
         say(one.values[place], member && !member.answers ? absence(member) : value === null ? "–" : one.format(value));
       });
-      one.plot?.setData([samples.map(sample => sample.at), ...lines.map(points)]);
+      one.plot?.setData([samples.map(sample => sample.at), ...lines.map(([, find]) => samples.map(sample => find(sample) ?? null))]);
     }
   }
 
   return {
-    element: h("div", {class: "charts"}, drawn.map(one => one.figure)),
+    element: h("div", null, omitted, h("div", {class: "charts"}, drawn.map(one => one.figure))),
     update,
     stop() {
       sizes.disconnect();

@@ -32,10 +32,9 @@ function happened(event, name) {
 /**
  * @param {Seen} member
  * @param {Cluster} cluster
- * @param {Cluster | undefined} before
  * @param {Figures} own the figures of the page's member
  */
-function card(member, cluster, before, own) {
+function card(member, cluster, own) {
   const now = member.answers ? member.history[0] : null;
   const release = ["Release", member.release || "unknown"];
   const head = h("h2", null, member.name, " ",
@@ -46,16 +45,15 @@ function card(member, cluster, before, own) {
     return h("article", {class: "panel away"}, head, facts([["Health", h("span", {class: "problem"}, absence(member))], release,
       ["Network", peer?.connected ? "connected, but not responding" : peer?.failure || "not connected"]]));
   }
-  const lag = Math.max(0, (leaderOf(cluster)?.figures ?? now).commit - now.applied);
-  const old = before?.members.find(one => one.id === member.id)?.figures;
-  const recent = between(old, now, one => one.times.wal);
+  const leader = leaderOf(cluster)?.figures, lag = leader && Math.max(0, leader.commit - now.applied);
+  const recent = between(member.history[1], now, one => one.times.wal);
   const forces = total(recent) > 0 ? recent : now.times.wal;
   const certificates = certificatesOf(now);
   return h("article", {class: "panel"}, head, facts([
     ["Health", healthOf(now)],
     release,
     ["Log", `${number(now.last)}, term ${number(now.term)}`],
-    ["Lag", lag === 0 ? "none" : `${number(lag)} ${lag === 1 ? "entry" : "entries"}`],
+    ["Lag", !leader ? "unknown without a leader" : lag === 0 ? "none" : `${number(lag)} ${lag === 1 ? "entry" : "entries"}`],
     ["fsync", `p50 ${time(quantile(forces, 0.5))}, p99 ${time(quantile(forces, 0.99))}`],
     ["Network", member.self ? "–" : !peer?.connected ? "not connected to this member"
       : total(peer.trips) === 0 ? "connected" : `${time(quantile(peer.trips, 0.5))} round trip`],
@@ -78,16 +76,12 @@ export function clusterView() {
     element: h("div", null, h("h1", null, "Cluster"), sentence, findings.element, members,
       h("h2", {class: "apart"}, "Metrics from the last ten minutes"), charts.element,
       h("section", {class: "panel"}, h("h2", null, "Events in the last hour"), events)),
-    needs: ["cluster"],
     stop: charts.stop,
-    update({member, cluster, clusterBefore, members: known}) {
-      if (!cluster) {
-        return;
-      }
+    update({member, cluster, members: known}) {
       const sorted = {...cluster, members: cluster.members.toSorted((one, other) => one.name.localeCompare(other.name, "en", {numeric: true}))};
       say(sentence, sentenceOf(sorted));
       findings.update(allFindings(sorted));
-      fill(members, known.map(one => card(one, cluster, clusterBefore, member)));
+      fill(members, known.map(one => card(one, cluster, member)));
       const names = new Map(cluster.members.map(one => [one.id, one.name || one.id]));
       const text = JSON.stringify(cluster.events) + [...names.values()].join();
       if (text !== told) {

@@ -87,8 +87,22 @@ export const oneLine = bytes => escaped(bytes).replace(/[\t\n]/g, escapes);
  */
 export const unescaped = text => utf8(text).replace(/\\x([0-9a-fA-F]{2})/g, (ignored, hex) => String.fromCharCode(parseInt(hex, 16)));
 
+/** @param {string} text */
+export const hasEscapes = text => /\\x[0-9a-fA-F]{2}/.test(text);
+
+/** @type {Record<string, string>} */
+const controls = {a: "\x07", b: "\b", t: "\t", n: "\n", v: "\v", f: "\f", r: "\r"};
+
+/**
+ * A request as the member's log has it, but with its keys as the page writes them. The log uses the escapes of C.
+ * @param {string} logged
+ */
+export const requestText = logged => logged.replace(/(?<=:")(?:[^"\\]|\\.)*/g, key =>
+  oneLine(key.replace(/\\(?:([0-7]{3})|(.))/g, (ignored, octal, char) => octal ? String.fromCharCode(parseInt(octal, 8)) : controls[char] ?? char))
+    .replaceAll('"', escapes));
+
 /** @type {Notation} */
-export const withEscapes = {name: "Binary, with non-text bytes as \\xNN", write: escaped, read: unescaped};
+export const withEscapes = {name: "Binary", write: escaped, read: unescaped};
 
 /**
  * The notation that shows `bytes` as plain text; null if there is none. A text field turns each CR and CRLF into a line feed. So the

@@ -1,7 +1,7 @@
 // The small parts that all panels of the data view share.
-import {reason} from "./api.js";
-import {oneLine} from "./data-bytes.js";
-import {h, say} from "./dom.js";
+import {Refused, reason} from "./api.js";
+import {hasEscapes, oneLine, unescaped} from "./data-bytes.js";
+import {fill, h, say} from "./dom.js";
 import {number} from "./figures.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
@@ -16,7 +16,24 @@ const keyBytesShown = 1024;
 export const isAbort = error => error instanceof DOMException && error.name === "AbortError";
 
 /**
- * Runs `action`, and shows in `problem` why it failed.
+ * Shows in `problem` why something failed. After a denial, the event "denied" makes the view read the user's rights again.
+ * @param {Element} problem
+ * @param {unknown} error
+ * @param {Child} [remedy]
+ */
+function report(problem, error, remedy) {
+  const text = reason(error).replace(/^[a-z](?=[a-z ])/, first => first.toUpperCase());
+  fill(problem, text.endsWith(".") ? text : `${text}.`, remedy && [" ", remedy]);
+  if (error instanceof Refused && error.message.includes("permission denied")) {
+    doubtRights(problem);
+  }
+}
+
+/** @param {Element} place */
+export const doubtRights = place => place.dispatchEvent(new Event("denied", {bubbles: true}));
+
+/**
+ * Runs `action`, and shows in `problem` why it failed. The user repeats it with the control that began it.
  * @param {Element} problem
  * @param {() => Promise<unknown>} action
  */
@@ -26,9 +43,44 @@ export async function attempt(problem, action) {
     await action();
   } catch (error) {
     if (!isAbort(error)) {
-      say(problem, reason(error));
+      report(problem, error);
     }
   }
+}
+
+/** Runs the reads for one place of the view. `element` shows that the latest one runs, or why it failed, with a button to retry. */
+export function reader() {
+  const status = h("p", {class: "quiet reading"}), problem = alertLine(), reads = latest();
+
+  /**
+   * @param {(signal: AbortSignal) => Promise<unknown>} read
+   * @param {() => unknown} [retry]
+   */
+  async function run(read, retry = () => run(read)) {
+    const signal = reads.begin();
+    say(status, "Reading …");
+    fill(problem);
+    await read(signal).catch(error => signal.aborted || isAbort(error) || report(problem, error, button("Retry", retry, {class: "link retry"})));
+    if (!signal.aborted) {
+      fill(status);
+    }
+  }
+
+  function stop() {
+    reads.stop();
+    fill(status);
+    fill(problem);
+  }
+
+  return {element: h("div", null, status, problem), run, stop, isBusy: () => status.hasChildNodes()};
+}
+
+/**
+ * Retries each read in `place` that has failed.
+ * @param {Element} place
+ */
+export function retryReads(place) {
+  place.querySelectorAll("button.retry").forEach(one => /** @type {HTMLElement} */ (one).click());
 }
 
 /** Work of which only the latest counts: `begin` aborts the work before. */
@@ -61,6 +113,18 @@ export const input = more => h("input", {autocomplete: "off", autocapitalize: "n
  * @param {HTMLElement} control
  */
 export const field = (label, control) => h("label", null, label, control);
+
+/**
+ * A line that says how the page reads the text of `fields`, while one of them has an escape.
+ * @param {HTMLInputElement[]} fields
+ */
+export function escapesNote(...fields) {
+  const note = h("p", {class: "quiet escapes", role: "status"});
+  const update = () => fill(note, fields.filter(one => hasEscapes(one.value)).slice(0, 1).map(one =>
+    ["\\xNN is one byte, so this means ", keyText(unescaped(one.value)), ". For a backslash before an x, type \\x5c."]));
+  fields.forEach(one => one.addEventListener("input", update));
+  return note;
+}
 
 /**
  * A row of fields with a button that runs `submit`.

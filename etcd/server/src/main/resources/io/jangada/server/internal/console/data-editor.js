@@ -1,59 +1,67 @@
 // Changes, creates or deletes one key. The user's text stays in the field until the member has stored it.
-import {Refused, reason} from "./api.js";
-import {plainNotation, withEscapes} from "./data-bytes.js";
-import {alertLine, attempt, button, field, keyName} from "./data-controls.js";
+import {hasEscapes, plainNotation, withEscapes} from "./data-bytes.js";
+import {alertLine, attempt, button, field, input, keyName} from "./data-controls.js";
 import {remove, write} from "./data-store.js";
 import {differenceView, valueView} from "./data-value.js";
 import {fill, h, say} from "./dom.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
-/** @import {KeyValue, Outcome} from "./data-store.js" */
+/** @import {KeyValue} from "./data-store.js" */
 
 /** @typedef {{element: HTMLElement, isChanged: () => boolean}} Editor */
 
 /**
- * A text field for `value`. Unless the user types, `bytes` returns exactly that value.
+ * The key to edit, or the first characters of the name of a new key.
+ * @typedef {{key: Bytes} | {start: string}} Target
+ */
+
+/**
+ * A text field for `value`, and one for the name of a new key. Both use one notation. Unless the user types, `bytes` returns exactly that value.
+ * @param {Target} target
  * @param {Bytes} value
  */
-function valueField(value) {
-  let notation = plainNotation(value) ?? withEscapes;
+function fields(target, value) {
+  const start = "start" in target ? target.start : "", name = input({required: true, value: start, class: "key"});
+  let notation = (hasEscapes(start) ? null : plainNotation(value)) ?? withEscapes;
   const text = h("textarea", {name: "value", rows: "6", class: "key", spellcheck: "false", autocapitalize: "none"});
-  const hint = h("span", null, notation.name);
+  const hint = h("span");
   const bytes = () => notation.read(text.value);
-  const escapes = h("input", {type: "checkbox", checked: notation === withEscapes, onchange: () => {
-    const now = bytes();
-    notation = (escapes.checked ? null : plainNotation(now)) ?? withEscapes;
-    text.value = notation.write(now);
-    escapes.checked = notation === withEscapes;
-    say(hint, notation.name);
+  const escapes = h("input", {type: "checkbox", onchange: () => {
+    // A stored value keeps its bytes. Text that the user has typed from scratch stays, and changes its meaning.
+    const kept = value && bytes();
+    notation = (escapes.checked ? null : plainNotation(kept)) ?? withEscapes;
+    text.value = value ? notation.write(kept) : text.value;
+    showNotation();
   }});
+
+  function showNotation() {
+    escapes.checked = notation === withEscapes;
+    say(hint, `${"start" in target ? "In the key and the value" : notation.name}: ${escapes.checked
+      ? "\\xNN is one byte, and \\x5c is a backslash." : "a backslash is stored as typed. Select Escapes to type a byte as \\xNN."}`);
+  }
+
   text.value = notation.write(value);
-  return {text, bytes, element: h("div", null, field("New value", text),
-    h("p", {class: "notation quiet"}, hint, h("label", null, escapes, " Escapes")))};
+  showNotation();
+  return {
+    bytes,
+    key: () => "key" in target ? target.key : notation.read(name.value),
+    isRenamed: () => name.value !== start,
+    element: ["start" in target && field("Key", name), field("New value", text),
+      h("p", {class: "notation quiet"}, hint, h("label", null, escapes, " Escapes"))],
+  };
 }
 
 /**
- * Says so if a write that failed may still have happened.
- * @param {Promise<Outcome>} writing
- */
-function outcomeOf(writing) {
-  return writing.catch(error => {
-    throw error instanceof Refused && error.code < 500 ? error
-      : new Error(`The change may or may not have happened: ${reason(error)}. It is safe to retry.`);
-  });
-}
-
-/**
- * @param {() => Bytes} key
+ * @param {Target} edited
  * @param {KeyValue | null} seen the version that the page shows; null for a new key
  * @param {(key: Bytes, now: KeyValue | null, news: string) => void} show replaces the editor
  * @returns {Editor}
  */
-export function editor(key, seen, show) {
-  const value = valueField(seen?.value ?? "");
+export function editor(edited, seen, show) {
+  const value = fields(edited, seen?.value ?? "");
   const problem = alertLine(), conflict = h("div", {class: "conflict"});
   const controls = h("fieldset");
-  const isChanged = () => value.bytes() !== (seen?.value ?? "");
+  const isChanged = () => value.isRenamed() || value.bytes() !== (seen?.value ?? "");
 
   /**
    * The fields are locked meanwhile: text typed now would vanish with the editor.
@@ -71,9 +79,9 @@ export function editor(key, seen, show) {
 
   /** @param {KeyValue | null} expected */
   async function save(expected) {
-    const target = key(), bytes = value.bytes();
-    const {isDone, now} = await outcomeOf(write(target, bytes, expected));
-    if (isDone || (seen && now?.value === bytes)) {
+    const target = value.key(), bytes = value.bytes();
+    const {isDone, now} = await write(target, bytes, expected);
+    if (isDone || now?.value === bytes) {
       show(target, now, isDone ? `Saved at revision ${now?.revision}.` : "The key already has this value.");
     } else {
       refuse("Nothing was saved.", now);
@@ -83,7 +91,7 @@ export function editor(key, seen, show) {
   /** @param {KeyValue} stored */
   async function erase(stored) {
     if (confirm(`Delete the key ${keyName(stored.key)}?`)) {
-      const {now} = await outcomeOf(remove(stored));
+      const {now} = await remove(stored);
       if (now) {
         refuse("Nothing was deleted.", now);
       } else {

@@ -1,15 +1,15 @@
 // The panel of one key: its value, its history, and its editor.
-import {array, unescaped} from "./data-bytes.js";
-import {alertLine, attempt, button, field, input, keyName, keyText, latest, leaseName} from "./data-controls.js";
+import {array} from "./data-bytes.js";
+import {button, keyName, keyText, leaseName, reader} from "./data-controls.js";
 import {editor} from "./data-editor.js";
 import {historyView} from "./data-history.js";
 import {onlyKey, within} from "./data-ranges.js";
-import {read} from "./data-store.js";
+import {read, revisions} from "./data-store.js";
 import {valueView} from "./data-value.js";
 import {facts, fill, h} from "./dom.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
-/** @import {Editor} from "./data-editor.js" */
+/** @import {Editor, Target} from "./data-editor.js" */
 /** @import {Rights} from "./data-rights.js" */
 /** @import {KeyValue} from "./data-store.js" */
 /** @import {Child} from "./dom.js" */
@@ -26,11 +26,13 @@ function download({key, value}) {
 
 /**
  * @param {Rights} rights
- * @param {() => void} changed is called after the user has changed a key
+ * @param {(key: Bytes, now: KeyValue | null) => void} changed is called after the user has changed a key, or the open key was deleted
  */
 export function keyPanel(rights, changed) {
   const element = h("section", {class: "panel opened", "aria-label": "Key details", hidden: true});
-  const problem = alertLine(), opening = latest();
+  const opening = reader(), checking = reader(), outdated = h("p", {class: "problem", role: "status"});
+  /** The open key, and the revision of its last change that the page knows of. @type {{key: Bytes, revision: string} | null} */
+  let opened = null;
   /** @type {Editor | null} */
   let editing = null;
   const isChanged = () => editing?.isChanged() ?? false;
@@ -41,31 +43,38 @@ export function keyPanel(rights, changed) {
    * @param {Child[]} content
    */
   function present(title, ...content) {
-    const heading = h("h2", {tabindex: "-1"}, title);
-    fill(element, h("div", {class: "top"}, heading, button("Close", close)), content);
+    const hadFocus = element.contains(document.activeElement);
+    checking.stop();
+    fill(outdated);
+    fill(element, h("div", {class: "top"}, h("h2", {tabindex: "-1"}, title), button("Close", close)), outdated, checking.element, content);
     element.hidden = false;
-    heading.focus();
+    if (hadFocus) {
+      focus();
+    }
   }
+
+  const focus = () => element.querySelector("h2")?.focus();
 
   function close() {
     if (mayLeave()) {
       opening.stop();
-      editing = null;
+      editing = opened = null;
       element.hidden = true;
       fill(element);
     }
   }
 
   /**
-   * @param {() => Bytes} key
+   * @param {Target} target
    * @param {KeyValue | null} stored
    */
-  function edit(key, stored) {
-    const own = editing = editor(key, stored, (...result) => {
+  function edit(target, stored) {
+    const own = editing = editor(target, stored, (key, now, news) => {
       if (editing === own) { // The user may have opened another key in the meantime.
-        show(...result);
+        show(key, now, news);
+        focus();
       }
-      changed();
+      changed(key, now);
     });
     return own.element;
   }
@@ -78,9 +87,10 @@ export function keyPanel(rights, changed) {
   function show(key, stored, news) {
     const past = h("div"), form = h("div");
     editing = null;
+    opened = {key, revision: stored?.revision ?? "0"};
     if (within(rights.writable, onlyKey(key)).length > 0) {
-      fill(form, (stored?.value.length ?? 0) <= editedAtOnceBytesMax ? edit(() => key, stored)
-        : h("div", {class: "buttons"}, button("Edit this large value", () => fill(form, edit(() => key, stored)))));
+      fill(form, (stored?.value.length ?? 0) <= editedAtOnceBytesMax ? edit({key}, stored)
+        : h("div", {class: "buttons"}, button("Edit this large value", () => fill(form, edit({key}, stored)))));
     } else if (rights.edits) {
       fill(form, h("p", {class: "quiet"}, "You do not have write permission for this key."));
     }
@@ -91,25 +101,55 @@ export function keyPanel(rights, changed) {
       past, form);
   }
 
+  /** @param {Bytes} key */
+  const open = key => opening.run(async signal => {
+    const stored = await read(key);
+    if (!signal.aborted && mayLeave()) {
+      show(key, stored, "");
+      focus();
+    }
+  });
+
+  /**
+   * Finds out whether the open key has changed. A new value never takes the place of the one that the user is reading, because Save and
+   * Delete apply to the version that the user has seen.
+   * @param {AbortSignal} signal
+   */
+  async function check(signal) {
+    const own = opened;
+    if (!own || within(rights.readable, onlyKey(own.key)).length === 0) {
+      return;
+    }
+    const {ofKey} = await revisions(own.key), isGone = ofKey === "0";
+    if (signal.aborted || opened !== own || ofKey === own.revision) {
+      return;
+    }
+    own.revision = ofKey;
+    const news = isGone ? "This key was deleted, or its lease has ended." : `This key has changed at revision ${ofKey}.`;
+    if (isGone && !isChanged()) {
+      show(own.key, null, news);
+    } else {
+      fill(outdated, news, " ", !isGone && button("Open the new version", () => open(own.key), {class: "link"}));
+    }
+    if (isGone) {
+      changed(own.key, null);
+    }
+  }
+
   return {
     element,
-    problem,
+    status: opening.element,
     isChanged,
-    /** @param {Bytes} key */
-    open: key => attempt(problem, async () => {
-      const signal = opening.begin(), stored = await read(key);
-      if (!signal.aborted && mayLeave()) {
-        show(key, stored, "");
-      }
-    }),
+    open,
+    check: () => checking.run(check),
+    isChecking: checking.isBusy,
     /** @param {string} start the first characters of the new key */
     create(start) {
       if (mayLeave()) {
         opening.stop();
-        const name = input({required: true, value: start, class: "key"}), form = edit(() => unescaped(name.value), null);
-        form.firstElementChild?.prepend(field("Key", name));
-        present("New key", form);
-        name.focus();
+        opened = null;
+        present("New key", edit({start}, null));
+        element.querySelector("input")?.focus();
       }
     },
   };

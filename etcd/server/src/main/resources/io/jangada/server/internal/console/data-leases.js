@@ -1,8 +1,8 @@
 // The part "Leases" of the data view. A lease may have very many keys, so the page asks for them only on request.
-import {Refused, call, callWithin} from "./api.js";
-import {alertLine, attempt, button, counted, field, form, input, keyText, leaseName} from "./data-controls.js";
+import {Refused, call, callWithin, change} from "./api.js";
+import {alertLine, attempt, button, counted, field, form, input, keyText, leaseName, reader} from "./data-controls.js";
 import {fill, h, table} from "./dom.js";
-import {number} from "./figures.js";
+import {number, timeOfDay} from "./figures.js";
 
 /** @import {Rights} from "./data-rights.js" */
 
@@ -23,11 +23,22 @@ async function keysOf(ID) {
 
 /** @param {Rights} rights */
 export function leasesPart({edits}) {
-  const list = h("div"), problem = alertLine();
+  const list = h("div"), listing = reader(), problem = alertLine();
   const wanted = input({required: true, pattern: "[0-9a-fA-F]{1,16}", class: "key"});
 
-  async function load() {
+  /** Reads what the list shows: all leases, or one. */
+  let query = readAll;
+
+  /** @param {typeof query} next */
+  function load(next = query) {
+    query = next;
     fill(list);
+    fill(problem);
+    return listing.run(query);
+  }
+
+  /** @param {AbortSignal} signal */
+  async function readAll(signal) {
     const answer = await callWithin("lease/leases", {}, answerBytesMax).catch(error => {
       throw error instanceof Refused && error.code === 403
         ? new Error("Listing leases requires read permission for all of their keys. Look up a lease by its ID.") : error;
@@ -37,16 +48,19 @@ export function leasesPart({edits}) {
     }
     /** @type {string[]} */
     const all = (answer.leases ?? []).map((/** @type {{ID: string}} */ one) => one.ID);
-    await show(all.length > leasesAtOnce ? `The first ${leasesAtOnce} of ${number(all.length)} leases` : "Leases", all.slice(0, leasesAtOnce));
+    await show(all.length > leasesAtOnce ? `The first ${leasesAtOnce} of ${number(all.length)} leases` : "Leases", all.slice(0, leasesAtOnce), signal);
   }
 
   /**
    * @param {string} caption
    * @param {string[]} ids
+   * @param {AbortSignal} signal
    */
-  async function show(caption, ids) {
+  async function show(caption, ids, signal) {
     const rows = await Promise.all(ids.map(row));
-    fill(list, rows.length === 0 ? h("p", null, "There are no leases.") : table(caption, ["Lease", "TTL left", "Keys", ...edits ? ["Actions"] : []], rows));
+    signal.throwIfAborted();
+    fill(list, rows.length === 0 ? h("p", null, "There are no leases.")
+      : table(`${caption} at ${timeOfDay(Date.now())}`, ["Lease", "TTL left", "Keys", ...edits ? ["Actions"] : []], rows));
   }
 
   /** @param {string} ID */
@@ -69,12 +83,14 @@ export function leasesPart({edits}) {
   async function revoke(ID) {
     const keys = await keysOf(ID);
     if (confirm(`Revoke the lease ${leaseName(ID)}, and delete its keys? It has ${keys ? counted(keys.length, "key") : "too many keys to list"} now.`)) {
-      await call("lease/revoke", {ID});
-      await load();
+      await change("lease/revoke", {ID}).finally(() => void load()); // A change that failed may have happened.
     }
   }
 
-  const lookUp = form("Look up", () => show("Lease", [String(BigInt.asIntN(64, BigInt(`0x${wanted.value}`)))]), field("Lease ID (hex)", wanted));
-  lookUp.lastChild?.before(button("List all", () => attempt(problem, load)));
-  return {element: h("div", null, lookUp, h("section", {class: "panel"}, problem, list)), load: () => attempt(problem, load)};
+  const lookUp = form("Look up", () => {
+    const id = String(BigInt.asIntN(64, BigInt(`0x${wanted.value}`)));
+    return load(signal => show("Lease", [id], signal));
+  }, field("Lease ID (hex)", wanted));
+  lookUp.lastChild?.before(button("List all", () => load(readAll)));
+  return {element: h("div", null, lookUp, h("section", {class: "panel"}, problem, listing.element, list)), load: () => load(readAll), stop: listing.stop};
 }

@@ -1,6 +1,6 @@
 // The part "Space" of the data view: what fills the quota. It has the figures of `jangada du`.
 import {call} from "./api.js";
-import {alertLine, attempt, button, keyLink, keyText, latest} from "./data-controls.js";
+import {button, keyLink, keyText, reader} from "./data-controls.js";
 import {fill, h, say, table} from "./dom.js";
 import {number, size} from "./figures.js";
 
@@ -8,11 +8,7 @@ import {number, size} from "./figures.js";
 /** @import {Rights} from "./data-rights.js" */
 /** @typedef {Record<string, string | undefined>} Use a SpaceUse of space.proto. The JSON leaves out each zero. */
 
-const heads = ["Size", "Current", "History", "Deleted", "Keys", "Versions"];
-const scanning = latest();
-
-/** Ends the scan, if one runs. */
-export const stopScan = scanning.stop;
+const heads = ["Size", "Current", "History", "Deleted", "Keys, incl. deleted", "Versions"];
 
 /** @param {string} [bytes] */
 const sizeOf = bytes => size(Number(bytes ?? 0));
@@ -31,19 +27,19 @@ const sizeRows = (name, bytes) => bytes ? [[name, sizeOf(bytes), ...heads.slice(
 /** @param {Rights} rights */
 export function spacePart({isRoot}) {
   if (!isRoot) {
-    return {element: h("p", null, "You need the root role to see quota usage."), load() {}};
+    return {element: h("p", null, "You need the root role to see quota usage."), load() {}, stop() {}};
   }
-  const content = h("div"), progress = h("p"), problem = alertLine();
+  const content = h("div"), scanning = reader();
 
   /** @param {Bytes} prefix */
-  const open = prefix => attempt(problem, async () => {
-    const signal = scanning.begin();
-    fill(content);
+  const open = prefix => scanning.run(async signal => {
+    const progress = h("p");
+    fill(content, progress);
     let response = await call("space", {prefix: btoa(prefix)});
     while (!response.report) {
       signal.throwIfAborted();
       say(progress, `Measured so far: ${sizeOf(response.scanned_bytes)}`);
-      response = await call("space", {scan: response.scan});
+      response = await call("space", {scan: response.scan}).finally(() => say(progress, ""));
     }
     signal.throwIfAborted();
     show(prefix, response.report);
@@ -61,8 +57,7 @@ export function spacePart({isRoot}) {
    */
   function show(prefix, {revision, total, rest, parts = [], keys = [], ...report}) {
     const quota = report.quota_bytes ? `of a quota of ${sizeOf(report.quota_bytes)}` : "without a quota";
-    say(progress, `${sizeOf(report.in_use_bytes)} in use at revision ${revision}, ${quota}.`);
-    fill(content,
+    fill(content, h("p", null, `${sizeOf(report.in_use_bytes)} in use at revision ${revision}, ${quota}.`),
       h("p", null, "The keys", prefix && [" with the prefix ", keyText(prefix)], ` take ${sizeOf(total.bytes)}. `,
         `A compaction at revision ${revision} would free ${sizeOf(report.compactable_bytes)} of this space. `,
         prefix && button("Show all keys", () => open(""), {class: "link"})),
@@ -73,5 +68,5 @@ export function spacePart({isRoot}) {
       keys.length > 0 && table("Largest keys", ["Key", ...heads], keys.map(row)));
   }
 
-  return {element: h("section", {class: "panel"}, problem, progress, content), load: () => open("")};
+  return {element: h("section", {class: "panel"}, scanning.element, content), load: () => open(""), stop: scanning.stop};
 }

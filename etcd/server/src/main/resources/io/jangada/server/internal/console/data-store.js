@@ -1,5 +1,5 @@
 // Reads and writes keys. Each read has a limit of keys and of bytes, and each write names the revision that the user has seen.
-import {call, callWithin, reason} from "./api.js";
+import {Refused, callWithin, change, reason} from "./api.js";
 import {keysAfter, noEnd, prefixed, toJson, within} from "./data-ranges.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
@@ -17,6 +17,7 @@ import {keysAfter, noEnd, prefixed, toJson, within} from "./data-ranges.js";
 
 /** The number of keys in the first request of a scan. */
 export const firstKeys = 100;
+const revisionMax = 2n ** 63n - 1n;
 const pageKeysMax = 5000;
 const pageBytesMax = 2 << 20;
 
@@ -54,7 +55,19 @@ function readRange(request, bytesMax = Infinity) {
  * @param {Bytes} key
  */
 export async function read(key, revision = "0") {
+  if (BigInt(revision) > revisionMax) {
+    throw new Refused("required revision is a future revision", 400);
+  }
   return only(await readRange({key: btoa(key), revision}));
+}
+
+/**
+ * The revisions of the store, and of the last change of `key`. The latter is "0" if the key does not exist.
+ * @param {Bytes} key
+ */
+export async function revisions(key) {
+  const answer = await readRange({key: btoa(key), limit: 1, keys_only: true});
+  return {ofStore: Number(answer.header.revision), ofKey: only(answer)?.revision ?? "0"};
 }
 
 /** @param {Range[]} ranges */
@@ -152,7 +165,7 @@ export function remove(seen) {
  */
 async function ifUnchanged(key, seen, operation) {
   const get = {request_range: {key: btoa(key)}};
-  const answer = await call("kv/txn", {
+  const answer = await change("kv/txn", {
     compare: [{key: btoa(key), target: "MOD", result: "EQUAL", mod_revision: seen?.revision ?? "0"}],
     success: [operation, get],
     failure: [get],

@@ -1,5 +1,5 @@
 // The keys as a tree by "/". It reads only the folders that are open, and only a sample of each folder's keys.
-import {alertLine, attempt, button, counted, keyName, keyText, latest} from "./data-controls.js";
+import {button, counted, keyName, keyText, latest, reader} from "./data-controls.js";
 import {onlyKey, prefixed, within} from "./data-ranges.js";
 import {sizeCells} from "./data-sizes.js";
 import {children, count} from "./data-store.js";
@@ -9,6 +9,7 @@ import {fill, h} from "./dom.js";
 /** @import {Range} from "./data-ranges.js" */
 
 /** @typedef {{path: Bytes, isFolder: boolean}} Node */
+/** @typedef {{readable: Range[], depth: number, signal: AbortSignal, budget: {bytes: number}}} Place */
 
 const rowsAtOnce = 50;
 /** A folder that is alone on its level opens by itself, down to this depth. */
@@ -19,11 +20,11 @@ const stepBytesMax = 16 << 20;
 const samplesAtOnce = 2;
 
 /**
- * @param {Range[]} readable
+ * Returns a function that reads a tree. Each tree has the same folders open as the one before.
  * @param {(key: Bytes) => unknown} open
+ * @param {() => unknown} refresh reads the tree again
  */
-export function tree(readable, open) {
-  const element = h("div", {class: "tree"}), loading = latest();
+export function tree(open, refresh) {
   /**
    * The number of rows in each open folder, so that a refresh shows the same ones; 0 if the user has closed the folder.
    * @type {Map<Bytes, number>}
@@ -35,11 +36,11 @@ export function tree(readable, open) {
   /**
    * The rows below `prefix`.
    * @param {Bytes} prefix
-   * @param {{depth: number, signal: AbortSignal, budget: {bytes: number}}} place
+   * @param {Place} place
    */
-  async function level(prefix, {depth, signal, budget}) {
-    const list = h("ul"), problem = alertLine(), nodes = children(readable, prefix, signal);
-    const more = button("More", () => attempt(problem, () => extend(rowsAtOnce, {bytes: stepBytesMax})), {hidden: true});
+  async function level(prefix, {readable, depth, signal, budget}) {
+    const list = h("ul"), extending = reader(), nodes = children(readable, prefix, signal);
+    const more = button("More", () => extending.run(() => extend(rowsAtOnce, {bytes: stepBytesMax}), refresh), {hidden: true});
     let next = await nodes.next();
 
     /**
@@ -47,12 +48,12 @@ export function tree(readable, open) {
      * @param {{bytes: number}} left
      */
     async function extend(wanted, left) {
-      more.disabled = true; // After a failure it stays so: the walk has ended, and "Show" begins a new one.
+      more.disabled = true; // After a failure it stays so: the walk has ended, and a retry begins a new one.
       for (let added = 0; added < wanted && !next.done; added++) {
         const node = next.value;
         next = await nodes.next();
         const isAlone = next.done === true && list.childElementCount === 0 && depth < openedDepthMax;
-        list.append(await row(node, node.path.slice(depth > 0 ? prefix.length : 0), isAlone, {depth: depth + 1, signal, budget: left}));
+        list.append(await row(node, node.path.slice(depth > 0 ? prefix.length : 0), isAlone, {readable, depth: depth + 1, signal, budget: left}));
       }
       rowCounts.set(prefix, Math.max(rowsAtOnce, list.childElementCount));
       more.hidden = next.done === true;
@@ -60,17 +61,17 @@ export function tree(readable, open) {
     }
 
     await extend(rowCounts.get(prefix) || rowsAtOnce, budget);
-    return h("div", null, list, more, problem);
+    return h("div", null, list, more, extending.element);
   }
 
   /**
    * @param {Node} node
    * @param {Bytes} name
    * @param {boolean} isAlone
-   * @param {{depth: number, signal: AbortSignal, budget: {bytes: number}}} place
+   * @param {Place} place
    */
   async function row({path, isFolder}, name, isAlone, place) {
-    const {signal, budget} = place;
+    const {readable, signal, budget} = place;
     const cells = sizeCells(within(readable, isFolder ? prefixed(path) : onlyKey(path)), signal);
     lanes.push(Promise.resolve(lanes.shift()).then(async () => {
       const read = signal.aborted ? 0 : await (budget.bytes > 0 ? cells.sample() : cells.skip());
@@ -83,7 +84,7 @@ export function tree(readable, open) {
     async function expand(left) {
       const own = AbortSignal.any([signal, opening.begin()]);
       link.setAttribute("aria-expanded", "true");
-      const rows = await level(path, {depth: place.depth, signal: own, budget: left});
+      const rows = await level(path, {...place, signal: own, budget: left});
       own.throwIfAborted();
       fill(below, rows);
     }
@@ -95,9 +96,9 @@ export function tree(readable, open) {
         link.setAttribute("aria-expanded", "false");
         fill(below);
       } else {
-        const problem = alertLine();
-        fill(below, problem);
-        attempt(problem, () => expand({bytes: stepBytesMax}));
+        const expanding = reader();
+        fill(below, expanding.element);
+        expanding.run(() => expand({bytes: stepBytesMax}));
       }
     }
 
@@ -110,18 +111,18 @@ export function tree(readable, open) {
     return h("li", null, h("div", {class: "node"}, link, isFolder ? cells.keys : h("span"), cells.bytes), below);
   }
 
-  return {
-    element,
-    stop: loading.stop,
-    /** @param {Bytes} prefix */
-    async show(prefix) {
-      const signal = loading.begin();
-      const total = await count(within(readable, prefixed(prefix)));
-      const rows = await level(prefix, {depth: 0, signal, budget: {bytes: stepBytesMax}});
-      signal.throwIfAborted();
-      fill(element, total === 0 ? h("p", null, prefix ? "No key has this prefix." : "There are no keys.") : [
-        h("div", {class: "node heads"}, h("span", null, counted(total, "key")), h("span", {class: "count"}, "Keys"), h("span", {class: "size"}, "Size")),
-        rows]);
-    },
-  };
+  /**
+   * @param {Range[]} readable the keys with the prefix that the user may read
+   * @param {Bytes} prefix
+   * @param {AbortSignal} signal
+   */
+  async function read(readable, prefix, signal) {
+    const total = await count(readable);
+    const rows = await level(prefix, {readable, depth: 0, signal, budget: {bytes: stepBytesMax}});
+    return h("div", {class: "tree"}, total === 0 ? h("p", null, prefix ? "No key has this prefix." : "There are no keys.") : [
+      h("div", {class: "node heads"}, h("span", null, counted(total, "key")), h("span", {class: "count"}, "Keys"), h("span", {class: "size"}, "Size")),
+      rows]);
+  }
+
+  return read;
 }

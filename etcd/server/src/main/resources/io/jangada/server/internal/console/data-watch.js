@@ -7,7 +7,7 @@ import {keyValue} from "./data-store.js";
 import {fill, h, say} from "./dom.js";
 
 /** @import {Bytes} from "./data-bytes.js" */
-/** @import {Range} from "./data-ranges.js" */
+/** @import {Rights} from "./data-rights.js" */
 
 /** @typedef {{created?: boolean, canceled?: boolean, cancel_reason?: string, events?: {type?: string, kv: Record<string, string>}[]}} Message */
 
@@ -15,10 +15,10 @@ const eventsMax = 100;
 const valueBytesShown = 200;
 
 /**
- * @param {Range[]} readable
+ * @param {Rights} rights
  * @param {(key: Bytes) => unknown} open
  */
-export function watchPanel(readable, open) {
+export function watchPanel(rights, open) {
   const element = h("section", {class: "panel", hidden: true}), watching = latest();
 
   function stop() {
@@ -37,7 +37,7 @@ export function watchPanel(readable, open) {
   /** @param {Bytes} prefix */
   function start(prefix) {
     const events = h("ol", {class: "events live"}), status = h("p", {class: "quiet"}, "Starting …"), problem = alertLine();
-    const ranges = within(readable, prefixed(prefix)), signal = watching.begin();
+    const ranges = within(rights.readable, prefixed(prefix)), signal = watching.begin();
     let seen = 0, created = 0;
 
     /** @param {Message} message */
@@ -60,16 +60,16 @@ export function watchPanel(readable, open) {
       status, problem, events);
     element.hidden = false;
     attempt(problem, async () => {
-      if (ranges.length === 0) {
-        throw new Error("You do not have read permission for this prefix.");
-      }
       try {
+        if (ranges.length === 0) {
+          throw new Error("You do not have read permission for this prefix.");
+        }
         await stream("watch", ranges.map(range => ({create_request: toJson(range)})), take, signal);
         throw new Error("The member closed the watch. Select Watch to start a new one.");
       } finally {
         if (!signal.aborted) {
           watching.stop();
-          say(status, `The watch stopped after ${counted(seen, "change")}.`);
+          say(status, created === 0 ? "The watch did not start." : `The watch stopped after ${counted(seen, "change")}.`);
         }
       }
     });

@@ -1,11 +1,11 @@
 // The data view: keys, their space, leases, users and roles, by the JSON API. It edits only where the member's flag allows that.
 import {askForLogin, isLoggedIn} from "./api.js";
 import {visible} from "./data-bytes.js";
-import {alertLine, attempt, button, latest} from "./data-controls.js";
+import {button, reader, retryReads} from "./data-controls.js";
 import {keysPart} from "./data-keys.js";
 import {leasesPart} from "./data-leases.js";
 import {readRights} from "./data-rights.js";
-import {spacePart, stopScan} from "./data-space.js";
+import {spacePart} from "./data-space.js";
 import {usersPart} from "./data-users.js";
 import {fill, h} from "./dom.js";
 
@@ -14,7 +14,7 @@ import {fill, h} from "./dom.js";
 
 /**
  * The keys as the user last had them. Text that is not saved outlives a visit to another view, and the end of a token.
- * @type {{user: string, part: ReturnType<typeof keysPart>} | null}
+ * @type {{rights: Rights, part: ReturnType<typeof keysPart>} | null}
  */
 let keys = null;
 
@@ -32,24 +32,31 @@ function whoAsks({user, roles, isRoot}) {
     byCertificate && button("Log in with a password", askForLogin, {class: "link"}));
 }
 
-/** @param {Rights} rights */
-function parts(rights) {
-  if (keys?.user !== rights.user || !keys.part.isChanged()) {
-    keys = {user: rights.user, part: keysPart(rights)};
+/**
+ * Shows one part at a time in `content`, first the one named `chosen`.
+ * @param {HTMLElement} content
+ * @param {Rights} rights
+ * @param {string} chosen
+ */
+function showParts(content, rights, chosen) {
+  if (keys?.rights.user === rights.user) {
+    Object.assign(keys.rights, rights);
+  } else {
+    keys?.part.stop();
+    keys = {rights, part: keysPart(rights)};
   }
-  const place = h("div");
-  const all = {Keys: keys.part, Space: spacePart(rights), Leases: leasesPart(rights), "Users and roles": usersPart(rights)};
-  const choices = Object.entries(all).map(([name, part]) => {
-    const choice = button(name, () => {
-      choices.forEach(one => one.setAttribute("aria-pressed", String(one === choice)));
-      fill(place, part.element);
-      stopScan();
-      part.load();
-    });
-    return choice;
-  });
-  choices[0].click();
-  return [whoAsks(rights), h("div", {class: "buttons", role: "group", "aria-label": "What to show"}, choices), place];
+  const place = h("div"), others = {Space: spacePart(rights), Leases: leasesPart(rights), "Users and roles": usersPart(rights)};
+  const stop = () => Object.values(others).forEach(part => part.stop());
+  const choices = Object.entries({Keys: keys.part, ...others}).map(([name, part]) => button(name, () => {
+    chosen = name;
+    choices.forEach(one => one.setAttribute("aria-pressed", String(one.textContent === name)));
+    fill(place, part.element);
+    stop();
+    part.load();
+  }));
+  fill(content, whoAsks(rights), h("div", {class: "buttons", role: "group", "aria-label": "What to show"}, choices), place);
+  choices.find(one => one.textContent === chosen)?.click();
+  return {rights: JSON.stringify(rights), chosen: () => chosen, stop};
 }
 
 /**
@@ -61,34 +68,38 @@ export function dataView({about}) {
     return {element: h("div", null, h("h1", null, "Data"),
       h("p", null, "This view needs the JSON API, which is disabled on this member. To enable it, start the member with --enable-grpc-gateway.")), update() {}};
   }
-  const edits = about.console === "on", content = h("div"), problem = alertLine(), starting = latest();
-  let hasFailed = false;
+  const edits = about.console === "on", content = h("div", {ondenied: start}), starting = reader();
+  const element = h("div", {class: "data"}, h("h1", null, "Data"),
+    h("p", {class: "lead"}, edits ? "Editing is enabled, subject to your permissions." : "This console is read-only."), starting.element, content);
+  /** @type {ReturnType<typeof showParts> | undefined} */
+  let parts;
 
-  async function start() {
-    hasFailed = false;
-    const signal = starting.begin();
-    await attempt(problem, async () => {
+  /** Reads the user's rights, and shows the parts again if the rights have changed. */
+  function start() {
+    starting.run(async signal => {
       const rights = await readRights(edits);
       signal.throwIfAborted();
-      fill(content, parts(rights));
+      if (JSON.stringify(rights) !== parts?.rights) {
+        parts?.stop();
+        parts = showParts(content, rights, parts?.chosen() ?? "Keys");
+      }
     });
-    hasFailed = problem.textContent !== "";
   }
 
   return {
-    element: h("div", {class: "data"}, h("h1", null, "Data"),
-      h("p", {class: "lead"}, edits ? "Editing is enabled, subject to your permissions." : "This console is read-only."), problem, content),
+    element,
     start,
     stop() {
       starting.stop();
-      stopScan();
+      parts?.stop();
       keys?.part.stop();
       keys = keys?.part.isChanged() ? keys : null;
     },
-    update() { // The member answers again.
-      if (hasFailed) {
-        start();
+    update({member}) {
+      if (keys?.part.element.isConnected) {
+        keys.part.update(member.revision);
       }
     },
+    recovered: () => retryReads(element),
   };
 }

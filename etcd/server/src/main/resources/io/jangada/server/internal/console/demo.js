@@ -1,9 +1,10 @@
 // The buttons of `jangada demo`. The demo's process serves their routes; no member has them.
 import {h, say} from "./dom.js";
+import {plainWords} from "./errors.js";
 import {menu} from "./menu.js";
 
 /** @typedef {{name: string, state: string, actions: string[]}} DemoMember */
-/** @typedef {{members: DemoMember[], shown: string, trickle: "on" | "off" | "failing"}} DemoState */
+/** @typedef {{members: DemoMember[], shown: string, trickle: "on" | "off" | "failing", trickleFailure?: string}} DemoState */
 
 const REQUEST_MILLIS_MAX = 10_000;
 
@@ -99,7 +100,7 @@ export function demoControls() {
     if (waitingCount === 1) { // Otherwise the user may just have turned the switch.
       trickle.checked = state.trickle !== "off";
     }
-    say(note, refusal || (state.trickle === "failing" ? "The background writes are failing." : ""));
+    say(note, refusal || (state.trickleFailure ? `The background writes are failing: ${plainWords(state.trickleFailure)}.` : ""));
   }
 
   /**

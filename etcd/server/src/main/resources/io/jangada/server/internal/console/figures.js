@@ -2,15 +2,28 @@
 
 /** @import {Figures, Times} from "./types.js" */
 
+/** Two answers that are further apart tell nothing about any one moment between them. */
+export const sampleMillisMax = 5000;
+
 /**
- * How often a second something happened between two answers.
- * @param {Figures | null | undefined} before
+ * Whether the difference of two answers of a member is a sample. After a restart it is none, because the counts begin again.
+ * @param {Figures} before
+ * @param {Figures} now
+ */
+export function isSample(before, now) {
+  const millis = now.millis - before.millis;
+  return millis > 0 && millis <= sampleMillisMax && now.inside.channels.readyc.count >= before.inside.channels.readyc.count
+    && Object.entries(before.times).every(([name, times]) => total(now.times[name]) >= total(times));
+}
+
+/**
+ * How often a second something happened between two answers; null if there is only one.
+ * @param {Figures | undefined} before
  * @param {Figures} now
  * @param {(figures: Figures) => number} count finds the count in an answer
  */
 export function rate(before, now, count) {
-  const seconds = before ? (now.millis - before.millis) / 1000 : 0;
-  return before && seconds > 0 ? Math.max(0, count(now) - count(before)) / seconds : 0;
+  return before ? Math.max(0, count(now) - count(before)) * 1000 / (now.millis - before.millis) : null;
 }
 
 /** @type {Times} */
@@ -80,9 +93,9 @@ export function number(value) {
   return value === undefined || value === null ? "–" : plain.format(value);
 }
 
-/** @param {number} value */
+/** @param {number | null} value */
 export function perSecond(value) {
-  return value === 0 ? "0/s" : value < 1 ? "< 1/s" : `${short.format(value)}/s`;
+  return value === null ? "–" : value === 0 ? "0/s" : value < 1 ? "< 1/s" : `${short.format(value)}/s`;
 }
 
 /** @param {number | null | undefined} seconds */
@@ -147,21 +160,19 @@ export const writes = ["Put", "DeleteRange", "Txn", "LeaseGrant", "LeaseRevoke",
 
 /**
  * What the page shows of a member, from two of its answers.
- * @param {Figures | null | undefined} before
+ * @param {Figures | undefined} before
  * @param {Figures} now
  */
 export function flows(before, now) {
   const times = (/** @type {string} */ name) => between(before, now, one => one.times[name]);
-  const seconds = before ? (now.millis - before.millis) / 1000 : 0;
-  const per = (/** @type {number} */ count) => seconds > 0 ? count / seconds : 0;
-  const written = joined(writes.map(times));
-  const reads = times("Range");
+  const per = (/** @type {string[]} */ ...names) => rate(before, now, one => names.reduce((sum, name) => sum + total(one.times[name]), 0));
   return {
-    now, written,
-    writeRate: per(total(written)),
-    readRate: per(total(reads)),
+    now,
+    written: joined(writes.map(times)),
+    writeRate: per(...writes),
+    readRate: per("Range"),
     forces: times("wal"),
-    forceRate: per(total(times("wal"))),
+    forceRate: per("wal"),
     applyRate: rate(before, now, one => one.applied),
     sentRate: rate(before, now, one => one.peers.reduce((all, peer) => all + peer.sent.messages, 0)),
   };

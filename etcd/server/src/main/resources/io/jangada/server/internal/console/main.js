@@ -1,4 +1,4 @@
-// Shows one view at a time, and asks the member once a second for what that view needs, while the page can be seen.
+// Shows one view at a time, and asks the member for the state of the cluster once a second, while the page can be seen.
 import {askBriefly, isLoggedIn, logout, reason, whenLoginIsNeeded} from "./api.js";
 import {fill, h, say} from "./dom.js";
 import {record} from "./charts.js";
@@ -7,7 +7,7 @@ import {clusterView} from "./cluster.js";
 import {dataView} from "./data.js";
 import {age, role} from "./figures.js";
 import {flowView} from "./flow.js";
-import {loginForm} from "./login.js";
+import {loginPage} from "./login.js";
 import {seen} from "./members.js";
 import {overviewView} from "./overview.js";
 import {noticeOf, showNotice} from "./quorum.js";
@@ -28,7 +28,9 @@ let about;
 let answers;
 /** @type {View | undefined} */
 let view;
-let isAsking = false, wantsLogin = false, answeredAt = Date.now(), failure = "";
+/** Takes the place of the view while the member wants to know who asks. @type {ReturnType<typeof loginPage> | undefined} */
+let login;
+let isAsking = false, wasServing = true, answeredAt = Date.now(), failure = "";
 /** @type {import("./quorum.js").Notice | undefined} */
 let notice;
 
@@ -58,36 +60,36 @@ function open() {
 }
 
 function askForLogin() {
-  if (wantsLogin) {
+  if (login || !about) {
     return;
   }
-  wantsLogin = true;
   view?.stop?.();
   view = answers = undefined;
   leave.hidden = true;
-  fill(place, loginForm(() => {
-    wantsLogin = false;
-    answeredAt = Date.now();
-    open();
-  }));
+  login = loginPage(about, closeLogin);
+  fill(place, login.element);
   place.querySelector("input")?.focus();
   showAge();
 }
 
+function closeLogin() {
+  login?.stop();
+  login = undefined;
+  answeredAt = Date.now();
+  open();
+}
+
 /**
  * @param {Figures} member
- * @param {Cluster | undefined} cluster
+ * @param {Cluster} cluster
  * @returns {Answers}
  */
 function remember(member, cluster) {
-  const last = answers?.member;
-  const before = last?.id !== member.id ? undefined : last.millis === member.millis ? answers?.before : last;
-  const members = answers?.members ?? [];
-  if (!cluster) {
-    return {member, before, members}; // A view that shows the cluster later must not begin with old figures.
+  const members = seen(answers?.members ?? [], cluster);
+  if (member.millis !== answers?.member.millis) { // The member repeats an answer that is still fresh.
+    record(members);
   }
-  record(answers?.cluster, cluster);
-  return {member, before, cluster, clusterBefore: answers?.cluster, members: seen(members, cluster)};
+  return {member, cluster, members};
 }
 
 async function poll() {
@@ -97,16 +99,16 @@ async function poll() {
   isAsking = true;
   const asked = view;
   try {
-    if (!asked) { // This route needs no user, so the login form has the banner too.
+    if (!asked) { // This route needs no user, so the login has the banner too.
       about = await askBriefly("about");
       notice = noticeOf(about ?? {});
     } else {
-      /** @type {Cluster | undefined} */
-      const cluster = asked.needs?.includes("cluster") ? await askBriefly("cluster") : undefined;
-      const own = cluster?.members.find(one => one.self);
+      /** @type {Cluster} */
+      const cluster = await askBriefly("cluster");
+      const own = cluster.members.find(one => one.self);
       answers = remember(own?.figures ?? await askBriefly("member"), cluster);
       notice = noticeOf(answers.member);
-      say(standing, `${own?.name || "this member"}: ${own?.learner ? "learner" : role(answers.member)}`);
+      say(standing, `${answers.member.name}: ${own?.learner ? "learner" : role(answers.member)}`);
     }
     answeredAt = Date.now();
     failure = "";
@@ -115,36 +117,51 @@ async function poll() {
   } finally {
     isAsking = false;
   }
-  if (!view && !wantsLogin) {
-    open();
-  } else if (answers && !failure && view === asked) {
-    view?.update(answers);
-  } else if (view !== asked) {
+  if (view !== asked) {
     poll();
+  } else {
+    present();
   }
   showAge();
+}
+
+/** Passes the result of a poll to the login or the view. */
+function present() {
+  if (!view && !login) {
+    open();
+  } else if (!failure && about) {
+    login?.update(about);
+  }
+  if (!failure && answers) {
+    view?.update(answers);
+  }
+  const serves = !failure && !answers?.member.quorumLost;
+  if (serves && !wasServing) {
+    view?.recovered?.();
+  }
+  wasServing = serves;
 }
 
 /** Says how old the figures are. Old ones lose their colour, and a warning replaces the view's sentence, which may no longer be true. */
 function showAge() {
   const millis = Date.now() - answeredAt;
-  const isOld = millis > oldMillis && !wantsLogin;
-  showNotice(millis <= oldMillis ? notice : undefined); // An unreachable member says nothing about the quorum.
-  place.classList.toggle("old", isOld);
+  const isOld = millis > oldMillis;
+  showNotice(isOld ? undefined : notice, {links: !login}); // An unreachable member says nothing about the quorum.
+  place.classList.toggle("old", isOld && !login);
   standing.classList.toggle("problem", isOld);
   say(freshness, answers ? `updated ${age(millis)} ago` : "");
   warning.remove();
-  if (wantsLogin) {
-    say(standing, "");
-  } else if (isOld) {
+  if (isOld) {
     say(standing, "No response");
     say(warning, `No response for ${age(millis)}${failure && `: ${failure}`}.${answers ? " The data below is stale." : ""}`);
     place.prepend(warning);
+  } else if (login) {
+    say(standing, "");
   }
 }
 
 function tick() {
-  view?.tick?.();
+  (login ?? view)?.tick?.();
   showAge();
   poll();
 }
@@ -155,7 +172,7 @@ leave.addEventListener("click", () => {
   askForLogin();
 });
 addEventListener("hashchange", () => {
-  if (location.hash !== "#view" && !wantsLogin) {
+  if (location.hash !== "#view" && !login) {
     open();
     place.focus({preventScroll: true});
   }

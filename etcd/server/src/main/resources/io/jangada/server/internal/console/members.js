@@ -1,5 +1,5 @@
 // The last answers of each member. A member that stops answering keeps its figures, and they grow old.
-import {between, leading, quantile, role, timeOfDay, total} from "./figures.js";
+import {between, isSample, leading, quantile, role, timeOfDay, total} from "./figures.js";
 
 /** @import {Cluster, Figures, Outage} from "./types.js" */
 
@@ -12,7 +12,7 @@ const answersKept = 6;
  * @property {string} name
  * @property {boolean} self whether the page asks this member
  * @property {boolean} answers whether it has answered the last question
- * @property {Figures[]} history newest first
+ * @property {Figures[]} history newest first; each answer and the next make a sample
  * @property {boolean} learner
  * @property {string} release the last known one; empty if it is unknown
  * @property {Outage} [down] since when the console's member has had no connection to this member
@@ -30,7 +30,7 @@ export function seen(before, cluster) {
     const isNew = figures && figures.millis !== history[0]?.millis;
     return {
       id, name: name || id, self, learner, down, answers: figures !== null, release: figures?.release || known?.release || "",
-      history: isNew ? [figures, ...history.filter(old => old.millis < figures.millis)].slice(0, answersKept) : history,
+      history: !isNew ? history : history[0] && isSample(history[0], figures) ? [figures, ...history].slice(0, answersKept) : [figures],
     };
   }).sort((one, other) => one.name.localeCompare(other.name, "en", {numeric: true}));
 }
@@ -47,7 +47,7 @@ export function leaderOf(members) {
 
 /** @param {Seen} member */
 export function roleOf({answers, down, learner, history}) {
-  return !answers ? (down ? "down" : "no response") : learner ? "learner" : role(history[0]);
+  return !answers ? (down ? "unreachable" : "no response") : learner ? "learner" : role(history[0]);
 }
 
 /** @param {Seen} member */
@@ -56,11 +56,11 @@ export function releaseOf({release}) {
 }
 
 /**
- * Describes a member that does not respond. While its connection is open, it may only be slow.
+ * Describes a member that does not respond. While its connection is open, it may only be slow. Without one, it is down or partitioned.
  * @param {Seen} member
  */
 export function absence({down}) {
-  return down ? `down since ${timeOfDay(down.since)}${down.orEarlier ? " or earlier" : ""}` : "not responding";
+  return down ? `unreachable since ${timeOfDay(down.since)}${down.orEarlier ? " or earlier" : ""}` : "not responding";
 }
 
 /**

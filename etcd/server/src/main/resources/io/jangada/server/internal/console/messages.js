@@ -23,7 +23,7 @@ function rates(member, peer, way) {
   const types = member.answers ? now.inside.messages.filter(one => one.peer === peer.id).map(one => one.type) : undefined;
   return types?.sort().flatMap(type => {
     const count = rate(before, now, one => one.inside.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
-    return count > 0 ? [[type, perSecond(count < 1 ? count : Math.round(count))]] : [];
+    return count ? [[type, perSecond(count < 1 ? count : Math.round(count))]] : [];
   });
 }
 

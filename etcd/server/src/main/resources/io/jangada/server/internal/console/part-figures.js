@@ -44,12 +44,12 @@ function traffic(member, name) {
   return h("table", null,
     h("tr", {class: "peers"}, h("td"), each(peer => figure(name(peer.id)))),
     h("tr", {class: "trips"}, h("th", {scope: "row"}, "round trip"), each(peer => peer.connected
-      ? time(median(member, one => one.peers.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "down")),
+      ? time(median(member, one => one.peers.find(old => old.id === peer.id)?.trips) ?? quantile(peer.trips, 0.5)) : "no link")),
     h("tr", null, h("th", {scope: "row"}, "queue"), each(peer => number(peer.queued.messages))),
     h("tr", {class: "ways"}, h("th", {scope: "row"}, "per second"), peers.map(() => [h("td", null, "out"), h("td", null, "in")])),
     types.map(type => h("tr", {"data-type": type}, h("th", {scope: "row"}, type), peers.map(peer => ways.map(way => {
       const count = rate(before, now, one => one.inside.messages.find(kind => kind.peer === peer.id && kind.type === type)?.[way] ?? 0);
-      return h("td", {"data-peer": name(peer.id), "data-way": way}, count === 0 ? "·" : figure(perSecond(Math.max(1, Math.round(count))).replace("/s", "")));
+      return h("td", {"data-peer": name(peer.id), "data-way": way}, count === null ? "–" : count === 0 ? "·" : figure(perSecond(Math.max(1, Math.round(count))).replace("/s", "")));
     })))));
 }
 
@@ -99,10 +99,10 @@ export function partFigures(member, name) {
     "client Propose propc Step": channelRate(before, now, "propc"), "network receive recvc Step": channelRate(before, now, "recvc"),
     "Step append unstable": rate(before, now, one => one.last), "raft readyc Ready": channelRate(before, now, "readyc"),
     "Ready network": of.sentRate, "Ready WAL Storage Advance": of.forceRate, "Ready machine Advance": of.applyRate,
-    "machine client": of.writeRate + of.readRate, "Advance advancec raftLog": channelRate(before, now, "advancec"),
+    "machine client": of.writeRate || of.readRate, "Advance advancec raftLog": channelRate(before, now, "advancec"),
   };
   return {
-    busy: member.answers ? Object.entries(moving).filter(([, count]) => count > 0).map(([way]) => way).join("|") : "",
+    busy: member.answers ? Object.entries(moving).filter(([, count]) => count).map(([way]) => way).join("|") : "",
     figures: {
       client: lines(["writes ", figure(perSecond(of.writeRate)), ", p50 ", took(...writes)], ["reads ", figure(perSecond(of.readRate)), ", p50 ", took("Range")]),
       network: traffic(member, name),

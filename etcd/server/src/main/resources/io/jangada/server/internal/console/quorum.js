@@ -6,8 +6,7 @@ import {fill, h} from "./dom.js";
 const banner = /** @type {HTMLElement} */ (document.getElementById("quorum"));
 const lostQuorum = {title: "Quorum lost.", text: "This member cannot reach a leader, so its writes and linearizable reads fail."};
 const splitBrain = {title: "Split brain.", text: "Two clusters run under this cluster ID, and both may accept writes."};
-/** @type {Notice | undefined} */
-let shown;
+let shown = "";
 
 /**
  * A split brain comes first: it may be the cause of a lost quorum.
@@ -18,10 +17,14 @@ export function noticeOf({quorumLost, health = []}) {
   return isSplit ? splitBrain : quorumLost ? lostQuorum : undefined;
 }
 
-/** @param {Notice | undefined} notice */
-export function showNotice(notice) {
-  if (notice !== shown) { // A screen reader announces every change.
-    shown = notice;
-    fill(banner, notice && [h("strong", null, notice.title), ` ${notice.text} `, h("a", {href: "#cluster"}, "See the cause and what to do")]);
+/**
+ * @param {Notice | undefined} notice
+ * @param {{links: boolean}} options whether the user can open the Cluster view
+ */
+export function showNotice(notice, {links}) {
+  const content = JSON.stringify([notice, links]);
+  if (content !== shown) { // A screen reader announces every change.
+    shown = content;
+    fill(banner, notice && [h("strong", null, notice.title), ` ${notice.text} `, links && h("a", {href: "#cluster"}, "See the cause and what to do")]);
   }
 }

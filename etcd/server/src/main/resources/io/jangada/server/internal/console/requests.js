@@ -1,11 +1,12 @@
 // Finds real requests and elections to follow: those that the member keeps, and new ones.
-import {ask, askBriefly, call, encode, reason} from "./api.js";
+import {Refused, ask, askBriefly, call, encode, reason} from "./api.js";
+import {requestText} from "./data-bytes.js";
 import {fill, h} from "./dom.js";
 import {time} from "./figures.js";
 import {menu} from "./menu.js";
 
 /** @import {Story} from "./story.js" */
-/** @import {About, Trace} from "./types.js" */
+/** @import {About, Answers, Trace} from "./types.js" */
 
 /** @typedef {{recent: Trace[], slow: Trace[]}} Kept */
 
@@ -24,8 +25,10 @@ const key = "console/hello";
 export function requests(about, open, explain) {
   const list = h("div");
   let listed = "", nextList = 0;
-  /** @type {{known: Set<string>, until: number} | null} */
+  /** @type {{known: Set<string>, until: number, member: typeof own, user: string} | null} */
   let awaited = null;
+  /** The member that the page asks. In the demo, it can change. */
+  let own = {id: "", name: "this member", url: location.origin};
   /** Whether the trace that the user last requested starts playing when it arrives. */
   let plays = false;
 
@@ -42,7 +45,10 @@ export function requests(about, open, explain) {
 
   /** @param {Trace} trace */
   async function follow(trace) {
-    open({title: `${trace.request}, ${time(trace.tookNanos / 1e9)}`, content: trace.content, error: trace.error, steps: await ask(`requests/${trace.id}`)}, {plays});
+    const steps = await ask(`requests/${trace.id}`).catch(error => {
+      throw error instanceof Refused && error.code === 404 ? new Error("the member no longer keeps its steps") : error;
+    });
+    open({title: `${trace.request}, ${time(trace.tookNanos / 1e9)}`, content: requestText(trace.content), error: trace.error, steps}, {plays});
   }
 
   /**
@@ -57,11 +63,11 @@ export function requests(about, open, explain) {
     const failure = await call(method, request, traced).then(() => null, error => error);
     /** @type {Kept} */
     const {recent} = await ask("requests");
-    const own = recent.find(trace => !known.has(trace.id) && trace.request === name && trace.content.includes(key));
-    if (!own) {
+    const sent = recent.find(trace => !known.has(trace.id) && trace.request === name && trace.content.includes(key));
+    if (!sent) {
       throw failure ?? new Error("the member recorded no trace");
     }
-    await follow(own);
+    await follow(sent);
   }
 
   /** @param {Kept} kept */
@@ -70,8 +76,10 @@ export function requests(about, open, explain) {
   }
 
   async function awaitWrite() {
-    awaited = {known: ids(await ask("next-write")), until: Date.now() + awaitMillis};
-    explain("Waiting up to a minute for a client to write to this member. Try: etcdctl put greeting hello");
+    const member = own, {name: user} = await ask("user");
+    awaited = {known: ids(await ask("next-write")), until: Date.now() + awaitMillis, member, user};
+    const login = user && ` --user=${/^[\w.@-]+$/.test(user) ? user : "NAME"}`; // The user pastes this into a shell.
+    explain(`Waiting up to a minute for a client to write to ${member.name}. Try: etcdctl --endpoints=${member.url}${login} put greeting hello`);
   }
 
   async function followElection() {
@@ -92,12 +100,17 @@ export function requests(about, open, explain) {
       listed = shown;
       fill(list, all.length === 0 ? h("p", null, "No slow or traced requests yet.") : h("ul", {class: "requests"}, all.map(trace =>
         h("li", null, h("button", {type: "button", onclick: trying(() => follow(trace))}, h("strong", null, trace.request),
-          h("span", {class: "text"}, trace.content), trace.error && h("span", {class: "text problem"}, trace.error),
+          h("span", {class: "text"}, requestText(trace.content)), trace.error && h("span", {class: "text problem"}, trace.error),
           h("span", null, time(trace.tookNanos / 1e9)))))));
     }
   }
 
-  async function update() {
+  /** @param {Answers} answers */
+  async function update({member, cluster}) {
+    own = {id: member.id, name: member.name, url: cluster.members.find(one => one.self)?.clientUrls[0] ?? location.origin};
+    if (awaited && awaited.member.id !== own.id) {
+      await trying(awaitWrite, {plays})();
+    }
     if (!awaited && Date.now() < nextList) {
       return;
     }
@@ -113,8 +126,8 @@ export function requests(about, open, explain) {
     if (write) {
       await trying(() => follow(write), {plays})();
     } else if (awaited && Date.now() > awaited.until) {
+      explain(`No write was traced within a minute. It must go to ${own.url}${awaited.user && ", and only root sees the writes of other users"}.`);
       awaited = null;
-      explain("Timed out waiting for a write to this member. Only writes that you have permission to see are shown.");
     }
   }
 

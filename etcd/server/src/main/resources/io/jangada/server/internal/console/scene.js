@@ -75,7 +75,6 @@ export function scene(about, {title, hint, draw, moved}) {
     explain,
     redraw,
     view: {
-      needs: ["cluster"],
       tick: demo?.update,
       stop() {
         player.close();
@@ -83,11 +82,9 @@ export function scene(about, {title, hint, draw, moved}) {
       },
       /** @param {Answers} answers */
       update(answers) {
-        if (answers.cluster) {
-          members = answers.members;
-          redraw();
-          traced.update();
-        }
+        members = answers.members;
+        redraw();
+        traced.update(answers);
       },
     },
   };

@@ -1,6 +1,10 @@
 // The answers of the console's routes. Only the type checker reads this file.
 
-/** @typedef {{console: string, json: boolean, requests: boolean, etcd: string, quorumLost?: boolean, demo?: boolean}} About */
+/**
+ * The only answer that needs no login. The demo adds the last two fields.
+ * @typedef {{console: string, json: boolean, requests: boolean, etcd: string, quorumLost?: boolean, auth?: boolean,
+ *   demo?: boolean, trickleAddress?: string}} About
+ */
 
 /**
  * A histogram of times. `least` is the first bound in seconds, and each bound is twice the one before.
@@ -75,6 +79,7 @@
  * The figures of a member.
  * @typedef {object} Figures
  * @property {string} id
+ * @property {string} name
  * @property {string} release empty if the member does not run from a jar
  * @property {number} millis the member's clock
  * @property {string} role
@@ -126,18 +131,18 @@
 /** @typedef {{members: Member[], alarms: {member: string, alarm: string}[], events: ClusterEvent[]}} Cluster */
 
 /**
- * The last two answers of the page's member, and of the cluster if the view needs them.
- * @typedef {{member: Figures, before?: Figures, cluster?: Cluster, clusterBefore?: Cluster, members: import("./members.js").Seen[]}} Answers
+ * The last answers of the page's member, of the cluster, and of each member.
+ * @typedef {{member: Figures, cluster: Cluster, members: import("./members.js").Seen[]}} Answers
  */
 
 /**
  * A view of the page. `start` runs once `element` is on the page, `update` after each answer, `tick` each second.
  * @typedef {object} View
  * @property {HTMLElement} element
- * @property {string[]} [needs] with "cluster", the page asks for all members
  * @property {() => void} [start]
  * @property {() => void} [stop]
  * @property {() => void} [tick]
+ * @property {() => void} [recovered] runs when the member responds again, or has a quorum again
  * @property {(answers: Answers) => void} update
  */
 

@@ -117,7 +117,10 @@ class ConsoleTest {
             var enabled = auth.authEnable(AuthEnableRequest.getDefaultInstance());
             assertThat(List.of(user, role, granted, enabled)).hasSize(4);
 
-            assertThat(get(member, "/console/api/about").statusCode()).isEqualTo(200);
+            JsonObject about = json(get(member, "/console/api/about"));
+            assertThat(about.keySet()).as("what anyone may know").containsExactly("console", "json",
+                    "requests", "etcd", "quorumLost", "auth");
+            assertThat(about.get("auth").getAsBoolean()).isTrue();
             for (String question : List.of("member", "cluster", "requests", "requests/1",
                     "next-write", "election")) {
                 assertThat(get(member, "/console/api/" + question).body()).as(question)
