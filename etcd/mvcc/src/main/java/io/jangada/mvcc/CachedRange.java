@@ -47,6 +47,11 @@ record CachedRange(ByteString from, ByteString to, long revision, Content conten
         return bytes;
     }
 
+    /** A lower estimate for key-values of this {@code size}, which need not be read. */
+    static long heapBytes(RangeSize size) {
+        return RANGE_OBJECTS_BYTES + size.count() * KEY_OBJECTS_BYTES + size.bytes();
+    }
+
     /** A copy that keeps no larger array in memory. */
     static ByteString copy(ByteString bytes) {
         return ByteString.copyFrom(bytes.asReadOnlyByteBuffer());

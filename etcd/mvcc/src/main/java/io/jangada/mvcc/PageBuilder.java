@@ -90,6 +90,6 @@ final class PageBuilder {
     }
 
     private boolean lacksValue(Present one) {
-        return wantsValues() && !one.isWhole();
+        return wantsValues() && !one.isWhole() && options.needsValue().test(one.keyValue());
     }
 }

@@ -98,11 +98,25 @@ final class RangeCache {
             countRead(CachedRange.heapBytes(cached.keyValues()));
             return cached;
         }
+        return isAdmitting()
+                ? readAndKeep(state, range, options.at(revision).withAllValues(), pageBytesMax)
+                : readOnly(state, range, options, pageBytesMax);
+    }
+
+    private RangePage readOnly(Reads state, KeyRange range, RangeOptions options,
+            long pageBytesMax) {
+        PageBuilder found = state.collect(range, options, pageBytesMax);
+        countRead(CachedRange.heapBytes(found.size()));
+        return found.page(state.reader());
+    }
+
+    private RangePage readAndKeep(Reads state, KeyRange range, RangeOptions options,
+            long pageBytesMax) {
         RangePage page = state.page(range, options, pageBytesMax);
         ByteString end = page.hasMore()
                 ? KeyRange.single(page.keyValues().getLast().key()).end()
                 : range.end();
-        CachedRange read = CachedRange.of(range.key(), end, revision, options.content(),
+        CachedRange read = CachedRange.of(range.key(), end, options.revision(), options.content(),
                 page.keyValues());
         maybeAdd(read);
         countRead(read.heapBytes());
@@ -215,8 +229,12 @@ final class RangeCache {
         admissibleBytes = Math.min(bytesMax, admissibleBytes + readBytes / READ_BYTES_PER_ADMITTED);
     }
 
+    private synchronized boolean isAdmitting() {
+        return admissibleBytes > 0;
+    }
+
     private synchronized void maybeAdd(CachedRange read) {
-        if (admissibleBytes <= 0 || !storeChanges.reachesBackTo(read.revision())
+        if (!isAdmitting() || !storeChanges.reachesBackTo(read.revision())
                 || !isWorthKeeping(read)) {
             return;
         }

@@ -65,7 +65,8 @@ record Reads(BackendReader reader, long revision, long compactRevision, KeyCount
         return collect(range, options, bytesMax).size();
     }
 
-    private PageBuilder collect(KeyRange range, RangeOptions options, long bytesMax) {
+    /** The keys of a {@link #page}, before their long values are read. */
+    PageBuilder collect(KeyRange range, RangeOptions options, long bytesMax) {
         long at = resolved(options.revision());
         PageBuilder found = new PageBuilder(options, bytesMax);
         if (range.isEmpty()) {

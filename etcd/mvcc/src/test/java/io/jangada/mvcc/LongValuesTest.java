@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Values that only HISTORY has: who reads them, and how their rows live beside those of earlier releases. */
 final class LongValuesTest {
     private static final int KEYS = 50;
+    private static final RangeOptions ONLY_FIRST_VALUE = new RangeOptions(0, 0,
+            Content.KEYS_AND_VALUES, kv -> kv.key().equals(key(1)));
 
     private final CountingBackend backend = new CountingBackend(new MemoryBackend());
     private final MvccStore store = MvccStore.open(backend, 0);
@@ -53,6 +55,36 @@ final class LongValuesTest {
         assertThat(backend.historyGets).isZero();
         assertThat(store.get(key(0)).map(KeyValue::value)).contains(value("b"));
         assertThat(backend.historyGets).isOne();
+    }
+
+    @Test
+    void filterReadsOnlyTheValuesThatPassItAndItsPageEndsAtTheSameKey() {
+        try (MvccStore uncached = MvccStore.open(backend, 0); ReadView view = filled(uncached)) {
+            RangePage filtered = view.page(KeyRange.ALL, ONLY_FIRST_VALUE, 50_000);
+
+            assertThat(backend.historyGets).isOne();
+            assertThat(filtered.keyValues()).filteredOn(kv -> kv.value().equals(value("a")))
+                    .extracting(KeyValue::key).containsExactly(key(1));
+            assertThat(view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000).keyValues())
+                    .hasSameSizeAs(filtered.keyValues());
+        }
+    }
+
+    @Test
+    void cacheKeepsAFilteredListWithAllItsValues() {
+        try (MvccStore cached = MvccStore.open(backend, 1 << 20); ReadView view = filled(cached)) {
+            var _ = view.page(KeyRange.ALL, ONLY_FIRST_VALUE, 50_000);
+            backend.historyGets = 0;
+
+            assertThat(view.page(KeyRange.ALL, RangeOptions.LATEST, 50_000).keyValues())
+                    .hasSizeGreaterThan(1).allMatch(kv -> kv.value().equals(value("a")));
+            assertThat(backend.historyGets).isZero();
+        }
+    }
+
+    private static ReadView filled(MvccStore empty) {
+        setAll(empty, "a");
+        return empty.view();
     }
 
     @Test

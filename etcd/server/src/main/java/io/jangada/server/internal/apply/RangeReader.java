@@ -98,7 +98,7 @@ public final class RangeReader {
         long limit = fetched(request);
         long read = 0;
         RangeRequest rest = request;
-        RangePage page = page(source, rest, limit, PAGE_BYTES);
+        RangePage page = page(source, rest, limit, PAGE_BYTES, selection::mayKeep);
         while (true) {
             page.keyValues().forEach(selection::add);
             allowance.require(selection.heldBytes());
@@ -110,7 +110,8 @@ public final class RangeReader {
             if (read == limit) {
                 break;
             }
-            page = page(source, rest, limit == 0 ? 0 : limit - read, PAGE_BYTES);
+            page = page(source, rest, limit == 0 ? 0 : limit - read, PAGE_BYTES,
+                    selection::mayKeep);
         }
         allowance.take(selection.heldBytes());
         long count = page.hasMore() ? read + count(source, rest) : read;
@@ -220,12 +221,13 @@ public final class RangeReader {
      * @throws RequestRejected if the revision is compacted or in the future
      */
     public static RangePage page(ReadView view, RangeRequest request, long limit, long bytesMax) {
-        return page(Source.of(view), request, limit, bytesMax);
+        return page(Source.of(view), request, limit, bytesMax, _ -> true);
     }
 
     private static RangePage page(Source source, RangeRequest request, long limit,
-            long bytesMax) {
-        RangeOptions options = new RangeOptions(request.getRevision(), limit, content(request));
+            long bytesMax, Predicate<KeyValue> needsValue) {
+        RangeOptions options = new RangeOptions(request.getRevision(), limit, content(request),
+                needsValue);
         return checked(() -> source.page(range(request), options, bytesMax));
     }
 

@@ -52,12 +52,9 @@ final class Selection {
 
     /** Adds {@code next} if it belongs to the answer. The caller reads the range by ascending key. */
     void add(KeyValue next) {
-        if (!passes(request, next)) {
-            return;
-        }
-        boolean isFull = request.getLimit() > 0 && kept.size() == request.getLimit();
-        hasMore |= isFull;
-        if (isFull && !(kept instanceof Queue)) {
+        boolean isFull = isFull();
+        hasMore |= isFull && passes(request, next);
+        if (!mayKeep(next)) {
             return;
         }
         kept.add(next);
@@ -65,6 +62,22 @@ final class Selection {
         if (isFull && kept instanceof Queue<KeyValue> queue) {
             bytes -= queue.remove().encodedBytes();
         }
+    }
+
+    /** Whether {@code next} may still belong to the answer, whatever its value is. Once this is false, it stays so. */
+    boolean mayKeep(KeyValue next) {
+        if (!passes(request, next)) {
+            return false;
+        }
+        if (!isFull() || request.getSortTarget() == SortTarget.VALUE) {
+            return true;
+        }
+        return order != null && kept instanceof Queue<KeyValue> queue
+                && order.compare(next, queue.element()) < 0;
+    }
+
+    private boolean isFull() {
+        return request.getLimit() > 0 && kept.size() == request.getLimit();
     }
 
     /** The estimated memory of the key-values, for an {@link Allowance}. */
