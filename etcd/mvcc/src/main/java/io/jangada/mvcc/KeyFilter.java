@@ -2,6 +2,7 @@
 package io.jangada.mvcc;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -53,9 +54,13 @@ final class KeyFilter {
 
     /* ByteString's own hash multiplies by 31, so keys that end in a binary counter would share few values. */
     private static long hash(ByteString key) {
-        long hash = key.size();
-        for (int i = 0; i < key.size(); i++) {
-            hash = hash * SPREAD + key.byteAt(i);
+        ByteBuffer rest = key.asReadOnlyByteBuffer();
+        long hash = rest.remaining();
+        while (rest.remaining() >= Long.BYTES) {
+            hash = mixed(mixed(hash) + rest.getLong());
+        }
+        while (rest.hasRemaining()) {
+            hash = hash * SPREAD + rest.get();
         }
         return mixed(mixed(hash));
     }

@@ -181,15 +181,8 @@ final class LatestCache {
     private boolean isOf(ByteString key, long place) {
         ByteBuffer page = page(place >>> PAGE_BITS);
         int begin = offset(place);
-        if (page.getInt(begin) != key.size()) {
-            return false;
-        }
-        for (int i = 0; i < key.size(); i++) {
-            if (page.get(begin + HEADER_BYTES + i) != key.byteAt(i)) {
-                return false;
-            }
-        }
-        return true;
+        return page.slice(begin + HEADER_BYTES, page.getInt(begin))
+                .equals(key.asReadOnlyByteBuffer());
     }
 
     private Optional<ByteString> row(long place) {
