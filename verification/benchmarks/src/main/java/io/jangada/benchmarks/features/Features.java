@@ -47,7 +47,7 @@ public final class Features implements Callable<Integer> {
     @Option(names = "--seconds", description = "The length of a run.")
     private double seconds = 0.5;
     @Option(names = "--settle", description = "The warm-up goes on until the compilers are nearly idle, but not beyond these seconds for each row, and 20 times as many for the start. 0 skips it.")
-    double settleSeconds = 2;
+    double settleSeconds = 5;
     @Option(names = "--profile", paramLabel = "DIRECTORY", description = "After the runs, repeats each row, and writes a JFR recording of each Jangada member into this directory.")
     @Nullable
     Path profiles;
