@@ -66,8 +66,8 @@ class FlagsTest {
     @Test
     void tableContainsAllFlagsOfEtcd() {
         assertThat(FlagTable.all()).as(
-                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 13 of Jangada")
-                .hasSize(148).containsKeys("name", "unsafe-no-fsync", "vv")
+                "113 of etcd 3.7, 15 that it accepts of former versions, 7 of 3.5 and 3.6, 15 of Jangada")
+                .hasSize(150).containsKeys("name", "unsafe-no-fsync", "vv")
                 .doesNotContainKeys("discovery", "discovery-proxy");
         for (Flag flag : flags()) {
             assertThat(flag.text()).as(flag.name()).isNotBlank();
