@@ -27,6 +27,7 @@ final class JsonLines {
     private static final int BUFFER_BYTES = 256 << 10;
     /** Once a line ends beyond this position, the buffer is written. So only a line of over 192 KiB takes several writes. */
     private static final int WRITE_BYTES = 64 << 10;
+    private static final int ADDRESSES_MAX = 1_024;
     private static final String HEX = "0123456789abcdef";
     private static final DateTimeFormatter SECOND = DateTimeFormatter
             .ofPattern("uuuu-MM-dd'T'HH:mm:ss.", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -35,6 +36,7 @@ final class JsonLines {
     private final LineOutput output;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private final Map<Enum<?>, String> words = new HashMap<>();
+    private final Map<InetSocketAddress, String> addresses = new HashMap<>();
     private int length;
     private int bufferedCount;
     private long writtenCount;
@@ -101,11 +103,11 @@ final class JsonLines {
 
     private void value(Object value) throws IOException {
         switch (value) {
-            case String text -> text(ByteString.copyFromUtf8(text));
+            case String text -> text(text);
             case ByteString text -> text(text);
             case Enum<?> constant -> quoted(
                     words.computeIfAbsent(constant, one -> one.name().toLowerCase(Locale.ROOT)));
-            case InetSocketAddress address -> value(NetUtil.toSocketAddressString(address));
+            case InetSocketAddress address -> address(address);
             case SocketAddress _ -> quoted("unix");
             case Instant time -> time(time);
             case Fields.Parts(List<Fields> parts) -> {
@@ -137,12 +139,40 @@ final class JsonLines {
         ascii("Z\"");
     }
 
+    private void address(InetSocketAddress address) throws IOException {
+        if (addresses.size() > ADDRESSES_MAX) {
+            addresses.clear();
+        }
+        text(addresses.computeIfAbsent(address, NetUtil::toSocketAddressString));
+    }
+
+    private void text(String text) throws IOException {
+        for (int i = 0; i < text.length(); i++) {
+            if (!isPlain(text.charAt(i))) {
+                text(ByteString.copyFromUtf8(text));
+                return;
+            }
+        }
+        quoted(text);
+    }
+
+    private static boolean isPlain(int character) {
+        return character >= ' ' && character < 0x7f && character != '"' && character != '\\';
+    }
+
     private void text(ByteString text) throws IOException {
         put('"');
         int at = 0;
+        if (text.size() <= buffer.length - length) { // Most keys need no escape.
+            text.copyTo(buffer, length);
+            while (at < text.size() && isPlain(buffer[length + at])) {
+                at++;
+            }
+            length += at;
+        }
         while (at < text.size()) {
             int first = text.byteAt(at);
-            if (first >= ' ' && first < 0x7f && first != '"' && first != '\\') {
+            if (isPlain(first)) {
                 put(first);
                 at++;
             } else {
@@ -215,7 +245,13 @@ final class JsonLines {
     }
 
     private void ascii(String text) throws IOException {
-        for (int i = 0; i < text.length(); i++) {
+        int from = length;
+        int fitting = Math.min(text.length(), buffer.length - from);
+        for (int i = 0; i < fitting; i++) {
+            buffer[from + i] = (byte) text.charAt(i);
+        }
+        length = from + fitting;
+        for (int i = fitting; i < text.length(); i++) {
             put(text.charAt(i));
         }
     }

@@ -27,7 +27,7 @@ public final class LineWriter {
     /** The memory for reads, logins and rejections, which must not push out those lines. */
     static final long OTHERS_BYTES_MAX = 4 << 20;
     /** A line waits this long for others. A wake-up and a system call for each line would cost more than the line itself. */
-    static final Duration DELAY = Duration.ofMillis(20);
+    static final Duration DELAY = Duration.ofMillis(50);
     /** The pause before the next attempt to mark a gap, if no line comes earlier. */
     static final Duration RETRY = Duration.ofSeconds(1);
     /** The loop frees the memory of this many lines at a time. */
