@@ -14,6 +14,7 @@ import io.jangada.api.etcd.PutResponse;
 import io.jangada.api.etcd.RangeResponse;
 import io.jangada.api.etcd.ResponseHeader;
 import io.jangada.api.etcd.TxnResponse;
+import io.jangada.api.internal.StandbyChange;
 import io.jangada.api.internal.StandbyState;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.server.internal.error.EtcdError;
@@ -94,7 +95,11 @@ final class Outcome {
     /** The result of the call of {@code request}, which is null if none has arrived. */
     Result result(AuditedMethod method, @Nullable Object request) {
         if (applied instanceof StandbyState state && !state.getRefusal().isEmpty()) {
-            return Result.REFUSED;
+            // A standby keeps what a step has copied before its refusal.
+            boolean mayHaveCopied = request instanceof StandbyChange change
+                    && (change.hasFill() || change.hasLeases()
+                            || (change.hasReplay() && revision >= change.getReplay().getFirst()));
+            return mayHaveCopied ? Result.UNKNOWN : Result.REFUSED;
         }
         if (status != null && status.isOk()) {
             return Result.OK;

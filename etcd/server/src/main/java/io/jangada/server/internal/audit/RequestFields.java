@@ -35,8 +35,9 @@ import io.jangada.api.etcd.PutRequest;
 import io.jangada.api.etcd.RangeRequest;
 import io.jangada.api.etcd.TxnRequest;
 import io.jangada.api.etcd.WatchCreateRequest;
+import io.jangada.api.internal.Replay;
 import io.jangada.api.internal.StandbyChange;
-import io.jangada.api.internal.Writes;
+import io.jangada.api.internal.StandbyState;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.api.lock.UnlockRequest;
 import java.util.List;
@@ -66,7 +67,7 @@ final class RequestFields {
             case LeaseRevokeRequest revoke -> line.lease(revoke.getID());
             case LeaseKeepAliveRequest renewal -> line.lease(renewal.getID());
             case LeaseTimeToLiveRequest question -> line.lease(question.getID());
-            case StandbyChange change -> addStandby(change, line);
+            case StandbyChange change -> addStandby(change, answer, line);
             case null -> {
             }
             default -> {
@@ -147,14 +148,18 @@ final class RequestFields {
                 .collect(Collectors.joining(","));
     }
 
-    private static void addStandby(StandbyChange change, Fields line) {
+    private static void addStandby(StandbyChange change, @Nullable Object answer, Fields line) {
         line.word("action", change.getStepCase());
         Operations operations = new Operations(line);
-        for (Writes revision : change.getReplay().getRevisionsList()) {
-            operations.replayed(revision.getOpsList(), revision.getRevokedLease());
-        }
+        Replay replay = change.getReplay();
+        // A replay may stop early, and the next one repeats the rest.
+        long count = answer instanceof StandbyState state && state.getRefusal().isEmpty()
+                ? Math.max(0, state.getRevision() - replay.getFirst() + 1)
+                : Long.MAX_VALUE;
+        replay.getRevisionsList().stream().limit(count)
+                .forEach(one -> operations.replayed(one.getOpsList(), one.getRevokedLease()));
         change.getLeases().getEndedList().forEach(lease -> operations.replayed(List.of(), lease));
-        line.numberUnlessZero("first_revision", change.getReplay().getFirst())
+        line.numberUnlessZero("first_revision", replay.getFirst())
                 .numberUnlessZero("compact_revision", change.getCompact());
     }
 }

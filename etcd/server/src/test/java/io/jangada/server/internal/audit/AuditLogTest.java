@@ -11,6 +11,11 @@ import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.jangada.api.etcd.KVGrpc;
 import io.jangada.api.etcd.PutRequest;
+import io.jangada.api.etcd.RequestOp;
+import io.jangada.api.internal.Replay;
+import io.jangada.api.internal.StandbyChange;
+import io.jangada.api.internal.StandbyGrpc;
+import io.jangada.api.internal.Writes;
 import io.jangada.api.lock.LockGrpc;
 import io.jangada.api.lock.LockRequest;
 import io.jangada.server.OneMember;
@@ -215,6 +220,27 @@ class AuditLogTest {
                 "read Txn ok revision=2 succeeded=true ops=[get a]", "read Watch ok ops=[watch a]",
                 "admin Snapshot ok",
                 "admin MemberAdd refused error=etcdserver: given member URLs are invalid peer_urls=127.0.0.1:3");
+    }
+
+    @Test
+    void standbyNamesTheKeysThatItCopies() throws Exception {
+        start(false);
+        StandbyChange.Builder change = StandbyChange.newBuilder().setSource(7);
+        Replay replay = Replay.newBuilder().setFirst(2)
+                .addRevisions(Writes.newBuilder().addOps(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))
+                                .setValue(ByteString.copyFromUtf8("secret")))))
+                .build();
+        for (StandbyChange step : List.of(change.setReplay(replay).build(),
+                change.setClose(0).build(), change.setReplay(replay).build(), change.build())) {
+            var _ = StandbyGrpc.newBlockingStub(member.channel()).change(step);
+        }
+
+        assertThat(lines()).containsExactly(
+                "admin Change refused revision=1 action=replay ops=[put a] first_revision=2",
+                "admin Change ok revision=1 action=close",
+                "admin Change ok revision=2 action=replay ops=[put a] first_revision=2",
+                "admin Change unknown revision=2 action=replay ops=[put a] first_revision=2");
     }
 
     @Test
