@@ -1,5 +1,5 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
-/** The audit log: who has called what, and with which result (ADR 44). */
+/** The audit log: who has called what, and with which result (ADR 45). */
 @NullMarked
 package io.jangada.server.internal.audit;
 
