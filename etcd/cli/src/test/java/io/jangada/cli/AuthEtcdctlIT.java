@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -92,8 +93,14 @@ class AuthEtcdctlIT {
         }
         fails("etcdserver: authentication failed, invalid user ID or password", "alice:wrong",
                 "get", "k/1");
-        fails("etcdserver: authentication failed, invalid user ID or password", "nobody:x", "get",
-                "k/1");
+        fails("etcdserver: authentication failed, invalid user ID or password", "alicepw:alice",
+                "get", "k/1");
+        Cluster.await("the log of the last login", 60, () -> logs().contains("(unknown)"));
+        assertThat(logs()).doesNotContain("alicepw");
+    }
+
+    private String logs() {
+        return cluster.members().stream().map(MemberProcess::logged).collect(Collectors.joining());
     }
 
     @Test

@@ -85,10 +85,12 @@ public final class Authentication {
         }
     }
 
-    private static void refuse(AuthenticateRequest request,
+    /* A name that no user has may be a password in the wrong field, so the log omits it. */
+    private void refuse(AuthenticateRequest request,
             StreamObserver<AuthenticateResponse> out, EtcdError error) {
-        LOGGER.warn("invalid authentication was requested user={} error={}", request.getName(),
-                error);
+        boolean isUser = auth.state().user(request.getName()).isPresent();
+        LOGGER.warn("invalid authentication was requested user={} error={}",
+                isUser ? request.getName() : "(unknown)", error);
         out.onError(error.exception());
     }
 
