@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +39,15 @@ final class HistoryMeter {
         }
     }
 
-    /** Reads further changes of the latest state of {@code store}. Empty if more remain. */
-    synchronized Optional<HistorySize> step(MvccStore store) {
+    /** Reads further changes of the latest state of {@code store}. */
+    synchronized HistorySize step(MvccStore store) {
         try (ReadView view = store.view()) {
             Reads state = view.reads();
             long storeBytes = LiveBytes.load(state, Compactor.finishedRevision(state), 0).usage()
                     .bytes();
             dropCompacted(state);
-            return addNew(state, storeBytes / SPANS_PER_STORE)
-                    ? Optional.of(size(storeBytes, compacted(state)))
-                    : Optional.empty();
+            addNew(state, storeBytes / SPANS_PER_STORE);
+            return size(storeBytes, compacted(state), lastRevision(state) >= state.revision());
         }
     }
 
@@ -62,8 +60,7 @@ final class HistoryMeter {
         }
     }
 
-    /** Returns whether the spans reach the latest revision. */
-    private boolean addNew(Reads state, long spanBytes) {
+    private void addNew(Reads state, long spanBytes) {
         long leftBytes = STEP_BYTES;
         while (leftBytes > 0 && lastRevision(state) < state.revision()) {
             boolean hasRoom = !spans.isEmpty() && spans.getLast().readBytes() < spanBytes;
@@ -76,7 +73,6 @@ final class HistoryMeter {
             spans.addLast(longer);
             leftBytes -= longer.readBytes() - begun.readBytes();
         }
-        return lastRevision(state) >= state.revision();
     }
 
     private long lastRevision(Reads state) {
@@ -96,7 +92,7 @@ final class HistoryMeter {
         return finished;
     }
 
-    private HistorySize size(long storeBytes, Span compacted) {
+    private HistorySize size(long storeBytes, Span compacted, boolean isComplete) {
         long laterBytes = spans.stream().mapToLong(Span::historyBytes).sum();
         long currentBytes = storeBytes - compacted.historyBytes() - laterBytes;
         List<HistorySize.Cut> cuts = new ArrayList<>();
@@ -108,7 +104,7 @@ final class HistoryMeter {
                 cuts.add(new HistorySize.Cut(span.last(), keptBytes));
             }
         }
-        return new HistorySize(currentBytes, cuts);
+        return new HistorySize(currentBytes, cuts, isComplete);
     }
 
     private static Span whole(Reads state, long first, long last) {

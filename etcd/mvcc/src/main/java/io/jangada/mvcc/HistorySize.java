@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param currentBytes the latest versions of the existing keys, the leases, and the size of an empty store
  * @param cuts the choices for a compaction. The first is the store's compact revision. Each later one leaves less history
+ * @param isComplete whether all changes are measured. If not, the history that later changes have replaced counts as current
  */
-public record HistorySize(long currentBytes, List<Cut> cuts) {
+public record HistorySize(long currentBytes, List<Cut> cuts, boolean isComplete) {
     /**
      * The result of a compaction.
      *

@@ -56,7 +56,7 @@ public final class MvccStore implements AutoCloseable {
     /** The apply loop replaces this after a restore or an import; any thread reads it. */
     private volatile HistoryMeter meter = new HistoryMeter();
     /** Written by the threads that measure; read by any thread. */
-    private volatile OptionalLong currentBytes = OptionalLong.empty();
+    private volatile long currentBytes;
 
     private MvccStore(Backend backend, BackendSnapshot snapshot, long cacheBytesMax) {
         this.backend = backend;
@@ -449,19 +449,21 @@ public final class MvccStore implements AutoCloseable {
     }
 
     /**
-     * Splits the live bytes into current keys and history. Each call reads about 1 MiB of the changes that no call has read yet, and returns
-     * nothing while more remain. It also reads the rest of an unfinished compaction. Do not call it on an event loop. The result is exact if the
-     * bytes {@linkplain #hasCountedBytes are counted}. For the server; not API.
+     * Splits the live bytes into current keys and history. Each call reads about 1 MiB of the changes that no call has read yet, the oldest
+     * first. It also reads the rest of an unfinished compaction. Do not call it on an event loop. The result is exact if the bytes
+     * {@linkplain #hasCountedBytes are counted}. For the server; not API.
      */
-    public Optional<HistorySize> measureHistory() {
-        Optional<HistorySize> size = meter.step(this);
-        size.ifPresent(known -> currentBytes = OptionalLong.of(known.currentBytes()));
+    public HistorySize measureHistory() {
+        HistorySize size = meter.step(this);
+        if (size.isComplete()) {
+            currentBytes = size.currentBytes();
+        }
         return size;
     }
 
-    /** The {@link HistorySize#currentBytes} of the last measurement; before the first, all live bytes. For the server; not API. */
+    /** The {@link HistorySize#currentBytes} of the last complete measurement; 0 before the first. For the server; not API. */
     public long measuredCurrentBytes() {
-        return currentBytes.orElseGet(this::dbSizeInUseBytes);
+        return currentBytes;
     }
 
     /**

@@ -11,7 +11,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -58,12 +57,15 @@ final class HistoryMeterTest {
         for (int i = 0; i < 30; i++) {
             write(txn -> txn.put(copyFromUtf8("k"), value((int) HistoryMeter.STEP_BYTES / 10), 0));
         }
-        assertThat(store.measureHistory()).isEmpty();
-        assertThat(store.measuredCurrentBytes()).isEqualTo(store.dbSizeInUseBytes());
+        HistorySize part = store.measureHistory();
+        assertThat(part.isComplete()).isFalse();
+        assertThat(part.historyBytes()).isPositive();
+        assertThat(part.currentBytes() + part.historyBytes()).isEqualTo(store.dbSizeInUseBytes());
+        assertThat(store.measuredCurrentBytes()).isZero();
 
         assertThat(measure().cuts()).hasSize(30);
         write(txn -> txn.put(copyFromUtf8("k"), value(1), 0));
-        assertThat(store.measureHistory()).isPresent();
+        assertThat(store.measureHistory().isComplete()).isTrue();
         assertThat(store.measuredCurrentBytes()).isEqualTo(currentBytes());
     }
 
@@ -81,7 +83,8 @@ final class HistoryMeterTest {
     @Test
     void olderHalfRoundsDownAndANeedRoundsUp() {
         HistorySize size = new HistorySize(0, List.of(new HistorySize.Cut(5, 100),
-                new HistorySize.Cut(6, 90), new HistorySize.Cut(7, 20), new HistorySize.Cut(9, 5)));
+                new HistorySize.Cut(6, 90), new HistorySize.Cut(7, 20), new HistorySize.Cut(9, 5)),
+                true);
         assertThat(size.olderHalfRevision()).isEqualTo(6);
         assertThat(size.revisionKeeping(100)).isEqualTo(5);
         assertThat(size.revisionKeeping(89)).isEqualTo(7);
@@ -101,11 +104,11 @@ final class HistoryMeterTest {
     }
 
     private HistorySize measure() {
-        Optional<HistorySize> size = store.measureHistory();
-        while (size.isEmpty()) {
+        HistorySize size = store.measureHistory();
+        while (!size.isComplete()) {
             size = store.measureHistory();
         }
-        return size.get();
+        return size;
     }
 
     private long currentBytes() {

@@ -15,7 +15,6 @@ import io.jangada.server.internal.call.RequestContext;
 import io.jangada.server.internal.error.EtcdError;
 import io.jangada.server.internal.member.LocalMember;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -29,11 +28,13 @@ import org.slf4j.LoggerFactory;
  * <li>It waits until the store has finished its last compaction, and knows its exact size.
  * <li>If writes wait, it catches up with the leader. So it sees each deletion that was acknowledged before they arrived.
  * <li>It measures the current keys and the history, and refuses the writes that would not fit even without any history.
- * <li>If the next writes do not fit, it proposes to compact the older half of the history's bytes, or more if they need more. The leader
- * also compacts the older half when the history has taken 90 % of the space that the current keys leave.
- * <li>When the compaction is finished, it admits those writes, even if other members' writes have taken the space meanwhile. So each round
- * admits or refuses the first write, and no write starves.
+ * <li>If the first write is blocked, it proposes to compact the older half of the history's bytes, or more if that write needs more. The
+ * leader also compacts the older half when the history has taken 90 % of the space that the current keys leave.
+ * <li>When the compaction is finished, it admits that write, even if other members' writes have taken the space meanwhile. So no write
+ * starves.
  * </ol>
+ *
+ * <p>After a restart, measuring a long history may take minutes. A blocked write waits only until the measured part can free enough for it.
  *
  * <p>Several members may do this at once. Their entries name revisions, so two compactions for the same need do not add up. A cluster
  * that refuses writes anyway, as a standby or because of an alarm, keeps its history.
@@ -46,6 +47,8 @@ final class SizeCompactor {
     private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
     private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
     private static final double NEARLY_FULL = 0.9;
+    /** With less measured history, a compaction would free too little to be worth a round. */
+    private static final long PART_BYTES_MIN = 16 << 20;
 
     private final LocalMember member;
     private final MvccStore store;
@@ -67,7 +70,17 @@ final class SizeCompactor {
         }
 
         boolean isNearlyFull() {
-            return roomBytes() > 0 && size.historyBytes() >= NEARLY_FULL * roomBytes();
+            return size.isComplete() && roomBytes() > 0
+                    && size.historyBytes() >= NEARLY_FULL * roomBytes();
+        }
+
+        /** The history beside which {@code write} fits. */
+        long keptBytesMax(SpaceQueue.Waiting write) {
+            return roomBytes() - write.bytes() - 1;
+        }
+
+        boolean canMakeRoomFor(SpaceQueue.Waiting write) {
+            return size.cuts().getLast().keptBytes() <= keptBytesMax(write);
         }
     }
 
@@ -137,8 +150,8 @@ final class SizeCompactor {
                         if (failure != null) {
                             LOGGER.warn("failed to measure the history, trying again", failure);
                             phase = Phase.IDLE;
-                        } else if (facts.isPresent()) {
-                            decide(facts.get(), lastWrite);
+                        } else if (facts.size().isComplete() || canUnblock(facts)) {
+                            decide(facts, lastWrite);
                         } else {
                             measureFurther(lastWrite);
                         }
@@ -146,6 +159,11 @@ final class SizeCompactor {
         } catch (RejectedExecutionException _) {
             phase = Phase.IDLE;
         }
+    }
+
+    private boolean canUnblock(Facts facts) {
+        return facts.takesWrites() && facts.size().historyBytes() >= PART_BYTES_MIN
+                && queue.blocked().filter(facts::canMakeRoomFor).isPresent();
     }
 
     private void measureFurther(long lastWrite) {
@@ -159,14 +177,12 @@ final class SizeCompactor {
         }
     }
 
-    /** Empty if the measurement needs another step. */
-    private Optional<Facts> readFacts() {
-        return store.measureHistory().map(size -> {
-            try (ReadView view = store.view()) {
-                return new Facts(size, Quota.limitBytes(member, view),
-                        Members.alarms(view).isEmpty() && !StoredStandby.isStandby(store));
-            }
-        });
+    private Facts readFacts() {
+        HistorySize size = store.measureHistory();
+        try (ReadView view = store.view()) {
+            return new Facts(size, Quota.limitBytes(member, view),
+                    Members.alarms(view).isEmpty() && !StoredStandby.isStandby(store));
+        }
     }
 
     private void decide(Facts facts, long lastWrite) {
@@ -177,23 +193,24 @@ final class SizeCompactor {
             finish(0);
             return;
         }
-        if (queue.refuse(lastWrite, facts.roomBytes(), EtcdError.NO_SPACE)) {
+        HistorySize size = facts.size();
+        if (size.isComplete() && queue.refuse(lastWrite, facts.roomBytes(), EtcdError.NO_SPACE)) {
             maybeWarn(facts);
         }
-        HistorySize size = facts.size();
-        SpaceQueue.Batch batch = queue.batch(lastWrite, facts.roomBytes());
-        long keptBytesMax = facts.roomBytes() - batch.bytes() - 1;
+        SpaceQueue.Waiting first = queue.blocked()
+                .filter(write -> facts.keptBytesMax(write) >= 0).orElse(null);
         long revision = size.compactRevision();
-        if (batch.lastNumber() != 0 && size.historyBytes() > keptBytesMax) {
-            revision = Math.max(size.olderHalfRevision(), size.revisionKeeping(keptBytesMax));
+        if (first != null && size.historyBytes() > facts.keptBytesMax(first)) {
+            revision = Math.max(size.olderHalfRevision(),
+                    size.revisionKeeping(facts.keptBytesMax(first)));
         } else if (facts.isNearlyFull() && member.status().isLeader()) {
             revision = size.olderHalfRevision();
         }
-        compact(revision, facts, batch);
+        compact(revision, facts, first == null ? 0 : first.number());
     }
 
-    private void compact(long revision, Facts facts, SpaceQueue.Batch batch) {
-        Runnable admit = () -> whenFinished(revision, () -> finish(batch.lastNumber()));
+    private void compact(long revision, Facts facts, long admittedWrite) {
+        Runnable admit = () -> whenFinished(revision, () -> finish(admittedWrite));
         if (revision <= Math.max(0, store.compactRevision())) {
             admit.run();
             return;

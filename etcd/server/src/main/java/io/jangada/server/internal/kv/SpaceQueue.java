@@ -5,6 +5,7 @@ import io.jangada.server.internal.error.EtcdError;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -17,19 +18,14 @@ import java.util.function.LongSupplier;
  */
 final class SpaceQueue {
     private final LongSupplier usedBytes;
-    private final Runnable blocked;
+    private final Runnable whenBlocked;
     private final SequencedSet<Claim> waiting = new LinkedHashSet<>();
     private long limitBytes;
     private long reservedBytes;
     private long lastNumber;
 
-    /**
-     * The first waiting writes.
-     *
-     * @param lastNumber the number of the last one; 0 if there is none
-     * @param bytes their size, with that of the admitted writes
-     */
-    record Batch(long lastNumber, long bytes) {}
+    /** A waiting write, by its number and size. */
+    record Waiting(long number, long bytes) {}
 
     /** The space of one write. */
     final class Claim {
@@ -89,12 +85,12 @@ final class SpaceQueue {
      * An empty queue.
      *
      * @param usedBytes the size of the store
-     * @param blocked runs on any thread if the first write does not fit, and no admitted write is left whose result could change that
+     * @param whenBlocked runs on any thread if the first write does not fit, and no admitted write is left whose result could change that
      */
-    SpaceQueue(long limitBytes, LongSupplier usedBytes, Runnable blocked) {
+    SpaceQueue(long limitBytes, LongSupplier usedBytes, Runnable whenBlocked) {
         this.limitBytes = limitBytes;
         this.usedBytes = usedBytes;
-        this.blocked = blocked;
+        this.whenBlocked = whenBlocked;
     }
 
     /** A claim for {@code bytes}, which the caller must end. */
@@ -111,16 +107,15 @@ final class SpaceQueue {
         return waiting.isEmpty() ? 0 : waiting.getLast().number;
     }
 
-    /** The first writes up to the number {@code numberMax} that take less than {@code roomBytes}, together with the admitted ones. */
-    synchronized Batch batch(long numberMax, long roomBytes) {
-        Batch batch = new Batch(0, reservedBytes);
-        for (Claim claim : waiting) {
-            if (claim.number > numberMax || batch.bytes() + claim.bytes >= roomBytes) {
-                break;
-            }
-            batch = new Batch(claim.number, batch.bytes() + claim.bytes);
-        }
-        return batch;
+    /** The first waiting write, if no admitted write is left. An admitted write may store nothing, so no history must go for its bytes. */
+    synchronized Optional<Waiting> blocked() {
+        return isBlocked()
+                ? Optional.of(new Waiting(waiting.getFirst().number, waiting.getFirst().bytes))
+                : Optional.empty();
+    }
+
+    private boolean isBlocked() {
+        return !waiting.isEmpty() && reservedBytes == 0;
     }
 
     /** Admits the first writes as long as they fit. */
@@ -138,11 +133,11 @@ final class SpaceQueue {
                 admitted.add(waiting.removeFirst());
                 reserve(admitted.getLast());
             }
-            isBlocked = !waiting.isEmpty() && reservedBytes == 0;
+            isBlocked = isBlocked();
         }
         admitted.forEach(claim -> claim.admitted.run());
         if (isBlocked) {
-            blocked.run();
+            whenBlocked.run();
         }
     }
 

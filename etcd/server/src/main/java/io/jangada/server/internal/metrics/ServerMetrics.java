@@ -310,8 +310,10 @@ public final class ServerMetrics {
                 "Uncompressed size of all stored key revisions and leases. The quota applies to this size.",
                 () -> member.store().dbSizeInUseBytes());
         gauge("jangada_mvcc_db_size_needed_in_bytes",
-                "Size in use that the member will not free by itself: with --auto-compaction-mode=size, the current keys and the leases; otherwise all of it.",
-                () -> member.store().measuredCurrentBytes());
+                "Size in use that the member will not free by itself: with --auto-compaction-mode=size, the current keys and the leases, or 0 until the member has measured them; otherwise all of it.",
+                () -> member.config().compactsBySize()
+                        ? member.store().measuredCurrentBytes()
+                        : member.store().dbSizeInUseBytes());
         gauge("jangada_mvcc_db_disk_size_in_bytes",
                 "Compressed database size on disk, plus data that has not been flushed to disk yet.",
                 () -> member.store().diskBytes());

@@ -11,6 +11,7 @@ import io.jangada.api.etcd.AlarmMember;
 import io.jangada.api.etcd.AlarmRequest;
 import io.jangada.api.etcd.AlarmType;
 import io.jangada.api.etcd.CompactionRequest;
+import io.jangada.api.etcd.Compare;
 import io.jangada.api.etcd.DeleteRangeRequest;
 import io.jangada.api.etcd.InternalRaftRequest;
 import io.jangada.api.etcd.LeaseGrantRequest;
@@ -22,6 +23,7 @@ import io.jangada.api.internal.StandbyRecord;
 import io.jangada.mvcc.ApplyBatch;
 import io.jangada.mvcc.MvccStore;
 import io.jangada.mvcc.ReadView;
+import io.jangada.mvcc.WriteTxn;
 import io.jangada.mvcc.backend.MemoryBackend;
 import io.jangada.network.LoopbackHub;
 import io.jangada.raftnode.AskResult;
@@ -122,9 +124,9 @@ class SizeCompactorTest {
         writeAll(count, 12, i -> nodes.get(i % 3).put("hot", 20));
 
         long compactionEntries = leader.member.status().applied() - entriesBefore - count;
-        // A write takes about 70 bytes, and each member may propose to free the same half of the room.
-        long roomBytes = QUOTA_BYTES * (100L - percent) / 100;
-        assertThat(compactionEntries).isBetween(1L, 3 * (1 + 70L * count / (roomBytes / 2)));
+        // A write takes about 70 bytes, and each member may propose to free the same half of the history.
+        long historyBytes = QUOTA_BYTES * (100L - percent) / 100 - Quota.bytes(putOf("hot", 20));
+        assertThat(compactionEntries).isBetween(1L, 3 * (1 + 70L * count / (historyBytes / 2)));
     }
 
     @Test
@@ -160,6 +162,41 @@ class SizeCompactorTest {
         writeAll(5, 1, _ -> leader.put("k", VALUE_BYTES));
         run(5);
         assertThat(leader.compactions).containsExactly(19L); // Of 34 replaced versions, it frees 17.
+    }
+
+    @Test
+    void writesThatStoreNothingCostAtMostTheOlderHalf() {
+        fillWithHistory();
+        long usedBytes = follower.store.dbSizeInUseBytes();
+        TxnRequest failing = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(copyFromUtf8("k"))
+                        .setTarget(Compare.CompareTarget.CREATE).setCreateRevision(0))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("k", VALUE_BYTES))).build();
+
+        writeAll(100, 100, _ -> follower.call(follower.kv::txn, failing));
+        run(5);
+
+        assertThat(follower.store.dbSizeInUseBytes()).isGreaterThan(usedBytes / 2);
+    }
+
+    @Test
+    void writeDoesNotWaitUntilALongHistoryIsMeasured() {
+        ByteString value = ByteString.copyFrom(new byte[1 << 20]);
+        for (Node node : nodes) {
+            ApplyBatch batch = node.store.beginBatch();
+            for (int put = 0; put < 40; put++) {
+                WriteTxn txn = batch.begin();
+                txn.set(copyFromUtf8("k"), value, 0);
+                txn.commit();
+            }
+            batch.commit();
+        }
+        setGrace(follower.store.dbSizeInUseBytes());
+
+        assertOk(follower.put("k", VALUE_BYTES));
+
+        assertThat(follower.store.compactRevision())
+                .as("half of the first 16 MiB, and not of all 40").isBetween(8L, 12L);
     }
 
     @Test
