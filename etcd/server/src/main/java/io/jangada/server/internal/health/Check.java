@@ -48,7 +48,7 @@ public enum Check {
     /**
      * The connections to the peers.
      *
-     * <p>Warning: The member cannot connect to a peer, or a new TLS connection to a connected peer would fail.
+     * <p>Warning: The member cannot connect to a peer, or a new TLS connection to a connected peer is slow or would fail.
      */
     PEERS("the member cannot connect to at least one other member"),
     /**

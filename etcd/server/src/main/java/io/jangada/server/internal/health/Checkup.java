@@ -35,7 +35,7 @@ public final class Checkup {
     private static final Logger LOGGER = LoggerFactory.getLogger(Checkup.class);
     private static final int TICKS_PER_REPORT = 10;
     private static final int IDLE_REPORTS_PER_READING = 5;
-    /** How long a report waits for the reading, and for the trials. */
+    /** How long a report waits for the reading. */
     static final Duration PATIENCE = Duration.ofMillis(500);
 
     /** Takes the {@linkplain #latest latest report} again and again. */
@@ -150,10 +150,9 @@ public final class Checkup {
         return latest.get();
     }
 
-    /** A new report with recent trials, within {@link #PATIENCE}. The server loop completes it. */
+    /** A new report, after the end of a recent round of trials. The server loop completes it. */
     public CompletableFuture<Report> fresh() {
-        return CompletableFuture.completedFuture(this)
-                .thenComposeAsync(self -> self.nextWithTrials().thenApply(Facts::judge), loop);
+        return afterRoundWithin(PeerTrials.RECENT);
     }
 
     /** Tries new connections to the peers, because the setup of one has changed. Any thread. */
@@ -165,18 +164,12 @@ public final class Checkup {
 
     /** A new report, after the member has tried new connections to its peers. The server loop completes it. */
     CompletableFuture<Report> afterTrials() {
-        return CompletableFuture.completedFuture(trials)
-                .thenComposeAsync(PeerTrials::nextRound, loop)
-                .thenCompose(_ -> fresh());
+        return afterRoundWithin(Duration.ZERO);
     }
 
-    private CompletableFuture<Facts> nextWithTrials() {
-        CompletableFuture<Void> tried = trials.roundWithin(PeerTrials.RECENT).copy();
-        if (tried.isDone()) {
-            return next();
-        }
-        loop.schedule(() -> tried.complete(null), PATIENCE.toNanos());
-        return next().thenCombine(tried, (_, _) -> observe());
+    private CompletableFuture<Report> afterRoundWithin(Duration age) {
+        return CompletableFuture.completedFuture(age).thenComposeAsync(trials::roundWithin, loop)
+                .thenCompose(_ -> next()).thenApply(Facts::judge);
     }
 
     private CompletableFuture<Facts> next() {

@@ -88,8 +88,12 @@ record PeerFacts(String name, String failure, int version, String trialFailure) 
     }
 
     private Finding failedTrial(String own) {
-        String text = "a new connection from " + own + " to " + name + " would fail: "
-                + trialFailure;
+        String subject = "a new connection from " + own + " to " + name;
+        if (trialFailure.equals(PeerTrials.UNFINISHED)) {
+            return Finding.warning(Check.PEERS, subject + " " + trialFailure,
+                    "Check again before you restart a member. " + SILENT);
+        }
+        String text = subject + " would fail: " + trialFailure;
         String advice = "Do not restart any member yet, because only the existing connection still works. ";
         return trialFailure.contains("certificate") || trialFailure.contains("TLS failed")
                 ? Finding.warning(Check.CERTIFICATES, text,

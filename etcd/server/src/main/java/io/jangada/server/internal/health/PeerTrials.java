@@ -31,8 +31,10 @@ final class PeerTrials {
     static final Duration RECENT = Duration.ofSeconds(10);
     /** The least time between two rounds, however often callers ask. */
     static final Duration PAUSE = Duration.ofSeconds(1);
-    /** How long a round waits for a trial. The trial then counts as failed until it has a result. */
+    /** How long a round waits for a trial. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** Stands for the failure of a trial that has taken longer, until it has a result. */
+    static final String UNFINISHED = "has not finished within " + PATIENCE.toSeconds() + " s";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerTrials.class);
 
@@ -122,9 +124,7 @@ final class PeerTrials {
     /** Why the last trial beside {@code link} has failed; empty if it has not. */
     String failure(Link link) {
         CompletableFuture<Void> trial = underWay.get(link);
-        return failures.getOrDefault(link, trial != null && trial.isDone()
-                ? "no handshake within " + PATIENCE.toMillis() + " ms"
-                : "");
+        return failures.getOrDefault(link, trial != null && trial.isDone() ? UNFINISHED : "");
     }
 
     /** The end of a round that begins now, or after the pause. */

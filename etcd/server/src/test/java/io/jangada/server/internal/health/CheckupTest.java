@@ -120,25 +120,28 @@ class CheckupTest {
     void freshReportWaitsForNewTrialsIfTheLastAreOld() {
         loops.runFor(Duration.ofSeconds(10));
         CompletableFuture<Report> report = checkup.fresh();
-        loops.runFor(Duration.ofMillis(1));
-        readings.removeFirst().run();
+        loops.runFor(Duration.ofSeconds(1));
 
         for (int attempt = 0; attempt < 2; attempt++) {
             links.end("refused");
             loops.runFor(Duration.ofMillis(1));
         }
+        readings.removeFirst().run();
+        loops.runFor(Duration.ofMillis(1));
 
         assertThat(report).isCompletedWithValueMatching(one -> one.level(Check.PEERS).isPresent());
     }
 
     @Test
-    void hangingPeerAndDiskTogetherDelayAReportOnlyOnce() {
+    void firstReportNamesAHangingPeerEvenIfTheDiskHangsToo() {
         loops.runFor(Duration.ofSeconds(10));
         CompletableFuture<Report> report = checkup.fresh();
 
-        loops.runFor(Checkup.PATIENCE.plusMillis(1));
+        loops.runFor(PeerTrials.PATIENCE.plus(Checkup.PATIENCE).plusMillis(1));
 
         assertThat(report).isDone();
+        assertThat(report.join().findings()).extracting(Finding::text).singleElement().asString()
+                .endsWith("to m2 has not finished within 2 s");
     }
 
     @Test

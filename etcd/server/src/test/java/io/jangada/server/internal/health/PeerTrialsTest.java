@@ -108,7 +108,7 @@ class PeerTrialsTest {
         CompletableFuture<String> seen = trials.nextRound().thenApply(_ -> trials.failure(FIRST));
 
         loops.runFor(PeerTrials.PATIENCE);
-        assertThat(seen).isCompletedWithValue("no handshake within 2000 ms");
+        assertThat(seen).isCompletedWithValue("has not finished within 2 s");
 
         end("");
         assertThat(trials.failure(FIRST)).isEmpty();
