@@ -17,6 +17,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.spi.ContextAware;
 import io.jangada.server.config.LogRotation;
 import io.jangada.server.internal.logfiles.Backups;
+import io.jangada.server.internal.paths.RealPaths;
 import io.jangada.server.internal.text.FileErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -194,7 +195,9 @@ public final class Logging {
         return appender;
     }
 
-    private static FileAppender<String> rotated(String path, LogRotation rotation) {
+    private static FileAppender<String> rotated(String output, LogRotation rotation) {
+        // A rotation must rename the file, and not a link to it.
+        String path = RealPaths.of(Path.of(output)).toString();
         RotationPolicy policy = new RotationPolicy(path, rotation, InstantSource.system(),
                 Backups.newCleaner());
         var appender = new RollingFileAppender<String>();

@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,6 +151,21 @@ class LoggingTest {
         for (int i = 0; i < 30; i++) {
             assertThat(lines.get(i)).contains("line " + i + " x");
         }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs links")
+    void rotatesTheFileThatALinkLeadsTo() throws Exception {
+        Path full = Files.write(Files.createDirectory(folder.resolve("volume")).resolve("a.log"),
+                new byte[1 << 20]);
+        Path link = Files.createSymbolicLink(folder.resolve("link.log"), full);
+        Logging.configure("info", "console", List.of(link.toString()),
+                new LogRotation(1, 0, 0, false, false));
+
+        LoggerFactory.getLogger(LoggingTest.class).info("next");
+
+        assertThat(Files.size(flushed(full))).isBetween(1L, 1_000L);
+        assertThat(link).isSymbolicLink();
     }
 
     @Test

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.config;
 
+import io.jangada.server.internal.paths.RealPaths;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -49,12 +50,16 @@ public final class AuditConfig {
         }
         AuditConfig config = to(flags.text("audit-log")).withReads(includesReads);
         for (String other : LogRotation.outputs(flags)) {
-            if (LogRotation.isFile(other) && config.file().equals(to(other).file())) {
+            if (LogRotation.isFile(other) && config.isIn(to(other).file().orElseThrow())) {
                 throw new ConfigException("--audit-log and --log-outputs both name " + other
                         + ": give the audit log a file of its own");
             }
         }
         return Optional.of(LogRotation.of(flags).map(config::withRotation).orElse(config));
+    }
+
+    private boolean isIn(Path other) {
+        return file().filter(own -> RealPaths.isSameFile(own, other)).isPresent();
     }
 
     /** The output, as it was given. */
@@ -65,7 +70,7 @@ public final class AuditConfig {
     /** The file; empty if the output is a standard stream. */
     public Optional<Path> file() {
         return LogRotation.isFile(output)
-                ? Optional.of(Path.of(output).toAbsolutePath().normalize())
+                ? Optional.of(Path.of(output).toAbsolutePath())
                 : Optional.empty();
     }
 

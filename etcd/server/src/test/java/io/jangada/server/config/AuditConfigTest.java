@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,21 @@ class AuditConfigTest {
     void refusesFlagsThatDoNotFit(String flags, String reason) {
         assertThatThrownBy(() -> options(flags.split(" ", -1))).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"linked/new.log, real/new.log", "real/a/new.log, linked/a/new.log",
+        "dangling.log, real/new.log", "hard.log, real/old.log"})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs links")
+    void refusesTheMembersLogByAnotherName(String audit, String log, @TempDir Path folder)
+            throws Exception {
+        Path real = Files.createDirectory(folder.resolve("real"));
+        Files.createSymbolicLink(folder.resolve("linked"), real);
+        Files.createSymbolicLink(folder.resolve("dangling.log"), Path.of("linked/new.log"));
+        Files.createLink(folder.resolve("hard.log"), Files.createFile(real.resolve("old.log")));
+
+        assertThatThrownBy(() -> options("--audit-log=" + folder.resolve(audit),
+                "--log-outputs=" + folder.resolve(log))).hasMessageContaining("a file of its own");
     }
 
     private static ServerOptions options(String... flags) throws Exception {

@@ -2,6 +2,7 @@
 package io.jangada.server.internal.logfiles;
 
 import io.jangada.server.config.LogRotation;
+import io.jangada.server.internal.paths.RealPaths;
 import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,8 +50,9 @@ final class PrivateFile implements LineOutput {
     }
 
     /** Opens the file for appending, and creates it and its directory if needed. Without {@code settings}, it grows without a limit. */
-    static PrivateFile open(Path path, @Nullable LogRotation settings, InstantSource clock)
+    static PrivateFile open(Path named, @Nullable LogRotation settings, InstantSource clock)
             throws IOException {
+        Path path = RealPaths.of(named); // A rotation must rename the file, and not a link to it.
         if (settings == null) {
             return new PrivateFile(path, null);
         }
@@ -67,7 +69,7 @@ final class PrivateFile implements LineOutput {
             try {
                 Files.createFile(path, Backups.permissions(path, "rw-------"));
             } catch (FileAlreadyExistsException _) {
-                // Another program has just created it, or it is a link to a file that does not exist yet.
+                // Another program has just created it.
             }
         }
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE,

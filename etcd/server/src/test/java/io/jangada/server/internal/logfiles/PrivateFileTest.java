@@ -92,6 +92,21 @@ class PrivateFileTest {
     }
 
     @Test
+    void rotatesTheFileThatALinkLeadsTo() throws IOException {
+        Path volume = Files.createDirectory(folder.resolve("volume"));
+        Path link = Files.createSymbolicLink(folder.resolve("link.log"), Path.of("volume/a.log"));
+        PrivateFile file = PrivateFile.open(link, new LogRotation(1, 0, 0, false, false),
+                InstantSource.fixed(Instant.EPOCH));
+        write(file, "x".repeat(1 << 20) + "\n");
+        write(file, "next\n");
+        file.close();
+
+        assertThat(link).isSymbolicLink();
+        assertThat(volume.resolve("a.log")).hasContent("next\n");
+        assertThat(volume.resolve("a-1970-01-01T00-00-00.000.log")).hasSize((1 << 20) + 1);
+    }
+
+    @Test
     void lineAfterAFailedWriteBeginsAnew() throws IOException {
         var taken = new ByteArrayOutputStream();
         AtomicInteger freeBytes = new AtomicInteger(6);
