@@ -6,11 +6,9 @@ import io.jangada.server.internal.paths.RealPaths;
 import io.jangada.server.internal.text.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -35,13 +33,10 @@ final class PrivateFile implements LineOutput {
 
     private final Path path;
     private final @Nullable Rotation rotation;
-    private Opened opened;
+    private OpenFile opened;
     private boolean hasRotationFailed;
 
     private record Rotation(long bytesMax, Backups backups, Executor cleaner) {}
-
-    /** {@code key} tells this file from a later one with the same path. It is null on Windows. */
-    private record Opened(FileChannel file, LineChannel lines, @Nullable Object key) {}
 
     private PrivateFile(Path path, @Nullable Rotation rotation) throws IOException {
         this.path = path;
@@ -63,7 +58,7 @@ final class PrivateFile implements LineOutput {
         return file;
     }
 
-    private static Opened open(Path path) throws IOException {
+    private static OpenFile open(Path path) throws IOException {
         if (!Files.exists(path)) {
             createDirectory(path.toAbsolutePath().resolveSibling(""));
             try {
@@ -72,19 +67,10 @@ final class PrivateFile implements LineOutput {
                 // Another program has just created it.
             }
         }
-        FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
-        try {
-            BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
-            if (found.isRegularFile()) {
-                hideFromOthers(path);
-            }
-            return new Opened(file, new LineChannel(file, found.isRegularFile() && isTorn(path)),
-                    found.fileKey());
-        } catch (IOException failed) {
-            file.close();
-            throw failed;
+        if (Files.isRegularFile(path)) {
+            hideFromOthers(path);
         }
+        return OpenFile.at(path);
     }
 
     /* It may be the data directory, which must be private. */
@@ -108,24 +94,14 @@ final class PrivateFile implements LineOutput {
         }
     }
 
-    /** Whether a crash has left a part of a line at the end. */
-    private static boolean isTorn(Path path) {
-        ByteBuffer last = ByteBuffer.allocate(1);
-        try (FileChannel file = FileChannel.open(path)) {
-            return file.size() > 0 && file.read(last, file.size() - 1) == 1 && last.get(0) != '\n';
-        } catch (IOException _) {
-            return true; // An empty line does less harm than two lines in one.
-        }
-    }
-
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-        if (!opened.lines.isWithinLine()) {
+        if (!opened.lines().isWithinLine()) {
             maybeRotate();
             followPath();
         }
         try {
-            opened.lines.write(bytes);
+            opened.lines().write(bytes);
         } catch (IOException failed) {
             removeFragment();
             throw failed;
@@ -165,7 +141,7 @@ final class PrivateFile implements LineOutput {
     }
 
     private void followPath() throws IOException {
-        if (!opened.file.isOpen() || !isAtPath()) {
+        if (!opened.file().isOpen() || !isAtPath()) {
             close();
             opened = open(path);
         }
@@ -173,7 +149,7 @@ final class PrivateFile implements LineOutput {
 
     private boolean isAtPath() {
         try {
-            return Objects.equals(opened.key,
+            return Objects.equals(opened.key(),
                     Files.readAttributes(path, BasicFileAttributes.class).fileKey());
         } catch (IOException _) {
             return false;
@@ -182,12 +158,12 @@ final class PrivateFile implements LineOutput {
 
     /* A JSON parser stops at a part of a line. If the part must stay, as in a pipe, it gets a line of its own. */
     private void removeFragment() {
-        long fragmentBytes = opened.lines.fragmentBytes();
+        long fragmentBytes = opened.lines().fragmentBytes();
         try {
-            long endBytes = opened.file.size() - fragmentBytes;
+            long endBytes = opened.file().size() - fragmentBytes;
             if (fragmentBytes > 0 && endBytes >= 0) {
-                opened.file.truncate(endBytes);
-                opened.lines.fragmentRemoved();
+                opened.file().truncate(endBytes);
+                opened.lines().fragmentRemoved();
             }
         } catch (IOException _) {
             // The caller reports the failed write.
@@ -197,7 +173,7 @@ final class PrivateFile implements LineOutput {
     @Override
     public void close() {
         try {
-            opened.file.close();
+            opened.file().close();
         } catch (IOException failed) {
             LOGGER.warn("cannot close the log file path={} error=\"{}\"", path,
                     FileErrors.message(failed));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.server.config.LogRotation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +107,51 @@ class PrivateFileTest {
         assertThat(link).isSymbolicLink();
         assertThat(volume.resolve("a.log")).hasContent("next\n");
         assertThat(volume.resolve("a-1970-01-01T00-00-00.000.log")).hasSize((1 << 20) + 1);
+    }
+
+    @Test
+    void refusesASecondMemberUntilTheFirstOneCloses() throws IOException {
+        Path path = folder.resolve("audit.log");
+        PrivateFile first = PrivateFile.open(path, new LogRotation(1, 0, 0, false, false),
+                InstantSource.system());
+        for (String line : List.of("x".repeat(1 << 20) + "\n", "after a rotation\n")) {
+            write(first, line);
+            assertThatThrownBy(() -> PrivateFile.open(path, null, InstantSource.system()))
+                    .hasMessageContaining("another member has locked it");
+        }
+
+        first.close();
+        PrivateFile.open(path, null, InstantSource.system()).close();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc/locks")
+    void lockOutlastsTheRefusalOfAMemberInTheSameProcess() throws IOException {
+        Path path = folder.resolve("audit.log");
+        PrivateFile first = PrivateFile.open(path, null, InstantSource.system());
+        Path alias = Files.createLink(folder.resolve("alias.log"), path);
+        assertThatThrownBy(() -> PrivateFile.open(alias, null, InstantSource.system()))
+                .isInstanceOf(IOException.class);
+
+        assertThat(Files.readString(Path.of("/proc/locks"))).containsPattern("WRITE "
+                + ProcessHandle.current().pid() + " \\S+:" + Files.getAttribute(path, "unix:ino"));
+        first.close();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // No interrupt ends open(2).
+    void pipeNeedsAReader() throws Exception {
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        assertThatThrownBy(() -> PrivateFile.open(pipe, null, InstantSource.system()))
+                .hasMessageContaining("a pipe without a reader");
+
+        try (var reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+            PrivateFile file = PrivateFile.open(pipe, null, InstantSource.system());
+            write(file, "{}\n");
+            file.close();
+            assertThat(reader.readLine()).isEqualTo(" {}");
+        }
     }
 
     @Test
