@@ -119,9 +119,9 @@ public final class AuditLog implements Audit.Source {
         return writer.droppedCount();
     }
 
-    /** The number of lines that the output has not taken yet. */
-    public long waitingCount() {
-        return writer.waitingCount();
+    /** The number of lines that the output has no trace of: those that wait, and dropped ones without a mark. */
+    public long missingCount() {
+        return writer.missingCount();
     }
 
     /** Writes the remaining lines, and closes the output. Call it after the last call has ended. Never completes if the output hangs. */

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,11 +38,11 @@ public final class LineWriter {
 
     private final LineOutput output;
     private final EventLoop loop;
+    private final Executor background;
     private final InstantSource clock;
 
-    /* The loop owns these three. */
+    /* The loop owns these two. */
     private final JsonLines json;
-    private boolean hasWarned;
     private boolean isRetryDue;
 
     /* The lock protects the rest. */
@@ -52,6 +54,9 @@ public final class LineWriter {
     private long addedCount;
     private long writtenCount;
     private long droppedCount;
+    /** The dropped lines that a mark in the output mentions. */
+    private long markedCount;
+    private boolean hasWarned;
 
     private record Line(Instant time, Fields fields, Share share) {}
 
@@ -69,10 +74,16 @@ public final class LineWriter {
         }
     }
 
-    /** Writes the lines of {@code member} on {@code loop}. It closes both {@code output} and {@code loop}. */
-    public LineWriter(String member, LineOutput output, EventLoop loop, InstantSource clock) {
+    /**
+     * Writes the lines of {@code member} on {@code loop}. It closes both {@code output} and {@code loop}.
+     *
+     * @param background logs the first drop: the loop may hang, and the member's log may hang with it, which a caller must not wait for
+     */
+    public LineWriter(String member, LineOutput output, EventLoop loop, Executor background,
+            InstantSource clock) {
         this.output = output;
         this.loop = loop;
+        this.background = background;
         this.clock = clock;
         json = new JsonLines(member, output);
     }
@@ -95,6 +106,7 @@ public final class LineWriter {
             waiting.add(line);
         } else {
             drop(line);
+            warn("the output is too slow");
         }
         Task needed = line.share.isFilling() ? Task.NOW : Task.LATER;
         if (task == Task.NOW || task == needed) {
@@ -149,7 +161,6 @@ public final class LineWriter {
     private void markGap() throws IOException {
         Gap open = takeGap();
         if (open == null) {
-            hasWarned = false;
             return;
         }
         try {
@@ -161,20 +172,30 @@ public final class LineWriter {
             widen(open);
             throw failed;
         }
-        warn("the output is too slow");
+        marked(open);
+    }
+
+    private synchronized void marked(Gap written) {
+        markedCount += written.count;
     }
 
     private synchronized @Nullable Gap takeGap() {
         Gap taken = gap;
+        hasWarned &= taken != null; // The next drop begins a new series.
         gap = null;
         return taken;
     }
 
-    private void warn(String reason) {
-        if (!hasWarned) {
-            hasWarned = true;
-            LOGGER.error("the audit log drops lines; check its disk, or the program that reads it"
-                    + " reason=\"{}\"", reason);
+    private synchronized void warn(String reason) {
+        if (hasWarned) {
+            return;
+        }
+        hasWarned = true;
+        try {
+            background.execute(() -> LOGGER.error("the audit log drops lines; check its disk, or"
+                    + " the program that reads it reason=\"{}\"", reason));
+        } catch (RejectedExecutionException _) {
+            // The member is stopping, and the stop logs the number of missing lines.
         }
     }
 
@@ -208,8 +229,8 @@ public final class LineWriter {
         return droppedCount;
     }
 
-    synchronized long waitingCount() {
-        return addedCount - writtenCount - droppedCount;
+    synchronized long missingCount() {
+        return addedCount - writtenCount - markedCount;
     }
 
     /** Writes the waiting lines, and closes the output. Never completes if the output hangs. */

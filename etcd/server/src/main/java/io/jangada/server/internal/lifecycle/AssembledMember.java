@@ -107,7 +107,7 @@ public final class AssembledMember {
         }
         var writer = new LineWriter(config.name(), output,
                 platform.workers().lastingLoop("audit-" + config.name(), ending::failed),
-                platform.wallClock());
+                platform.workers().background(), platform.wallClock());
         return Optional.of(shared.teardown().ownAuditLog(new AuditLog(writer,
                 audit.includesReads(), name -> shared.auth().state().user(name).isPresent())));
     }

@@ -65,7 +65,7 @@ final class Teardown {
         add(data, () -> workers.await(log.close(), AUDIT_LOG_MAX).thenAccept(isInTime -> {
             if (!isInTime) {
                 LOGGER.error("the audit log's output did not take the last lines in time, so they"
-                        + " may be lost count={}", log.waitingCount());
+                        + " may be lost count={}", log.missingCount());
             }
         }));
         return log;

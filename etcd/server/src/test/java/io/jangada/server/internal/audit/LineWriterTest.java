@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.raftnode.VirtualEventLoops;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -18,9 +19,10 @@ class LineWriterTest {
 
     private final VirtualEventLoops loops = new VirtualEventLoops();
     private final MemoryOutput output = new MemoryOutput();
+    private final List<Runnable> warnings = new ArrayList<>();
     private final LineWriter writer = new LineWriter("m1", output, loops.loop("audit", failure -> {
         throw new AssertionError(failure);
-    }), () -> Instant.EPOCH.plusNanos(loops.clock().nanos()));
+    }), warnings::add, () -> Instant.EPOCH.plusNanos(loops.clock().nanos()));
 
     @Test
     void linesThatComeTogetherShareOneWrite() {
@@ -60,13 +62,14 @@ class LineWriterTest {
                 "to":"1970-01-01T00:00:10.000000Z"}
                 """);
         assertThat(writer.writtenCount()).isOne();
-        assertThat(writer.waitingCount()).isZero();
+        assertThat(writer.missingCount()).isZero();
+        assertThat(warnings).hasSize(1);
     }
 
     @Test
     void floodOfRejectionsFromManyClientsLeavesRoomForChanges() {
         IntStream.range(0, 1_000).forEach(client -> large(client, false));
-        assertThat(writer.waitingCount() * LARGE.size())
+        assertThat((1_000 - writer.droppedCount()) * LARGE.size())
                 .isLessThanOrEqualTo(LineWriter.OTHERS_BYTES_MAX);
         change("alice");
         loops.runFor(LineWriter.DELAY);
@@ -82,13 +85,36 @@ class LineWriterTest {
         IntStream.range(0, 1_000).forEach(_ -> large("mallory", true));
         change("mallory");
         change("alice");
-        assertThat(writer.waitingCount() * LARGE.size()).isLessThan(LineWriter.CHANGES_BYTES_MAX);
+        assertThat((1_002 - writer.droppedCount()) * LARGE.size())
+                .isLessThan(LineWriter.CHANGES_BYTES_MAX);
         loops.runFor(LineWriter.DELAY);
         assertThat(all("user")).containsExactly("alice");
 
         change("mallory");
         loops.runFor(LineWriter.DELAY);
         assertThat(all("user")).containsExactly("alice", "mallory");
+    }
+
+    @Test
+    void eachHangHasOneWarningBeforeItEnds() {
+        for (int hangs = 1; hangs <= 2; hangs++) {
+            IntStream.range(0, 100).forEach(client -> large(client, false));
+            assertThat(warnings).hasSize(hangs);
+
+            loops.runFor(LineWriter.DELAY);
+            change("alice");
+            loops.runFor(LineWriter.DELAY);
+        }
+    }
+
+    @Test
+    void droppedLinesAreMissingUntilTheyHaveAMark() {
+        IntStream.range(0, 100).forEach(client -> large(client, false));
+        assertThat(writer.droppedCount()).isPositive();
+        assertThat(writer.missingCount()).isEqualTo(100);
+
+        loops.runFor(LineWriter.DELAY);
+        assertThat(writer.missingCount()).isZero();
     }
 
     private void change(String user) {
