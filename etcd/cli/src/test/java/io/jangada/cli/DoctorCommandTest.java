@@ -53,8 +53,18 @@ class DoctorCommandTest {
     }
 
     @Test
+    void anAuditLogThatCannotBeWrittenIsAProblem() throws IOException {
+        Path file = Files.createFile(folder.resolve("file"));
+
+        assertThat(problems(doctorServer("--audit-log=" + file.resolve("audit.log"))))
+                .singleElement().asString().contains("audit log", "file is not a directory");
+        assertThat(problems(doctorServer("--audit-log=" + folder))).singleElement().asString()
+                .contains("audit log", "is not a file");
+    }
+
+    @Test
     void aSoundMachinePassesAndKeepsNoFile() throws IOException {
-        Program.Result result = doctorServer();
+        Program.Result result = doctorServer("--audit-log=" + folder.resolve("logs/audit.log"));
         assertThat(problems(result)).isEmpty();
         assertThat(result.output()).containsSubsequence("flags", "has no member data yet",
                 "directory",

@@ -2,6 +2,7 @@
 package io.jangada.cli.doctor;
 
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.internal.paths.RealPaths;
 import io.jangada.toolclient.output.GoText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -60,6 +62,18 @@ record DiskChecks(ServerConfig config) {
                     "Check the kernel log for I/O errors, and check whether the disk is full or read-only."));
         }
         return List.copyOf(found);
+    }
+
+    /** A problem if the member could neither append to the audit log's {@code file} nor create it. */
+    static Optional<Finding> auditLog(Path file) {
+        Path nearest = existing(RealPaths.of(file));
+        boolean needsDirectory = !Files.exists(file);
+        return Files.isWritable(nearest) && Files.isDirectory(nearest) == needsDirectory
+                ? Optional.empty()
+                : Optional.of(Finding.problem("audit log",
+                        nearest + " is not a " + (needsDirectory ? "directory" : "file")
+                                + " that this user may write to",
+                        "Correct --audit-log, or give ownership to the user that runs the member."));
     }
 
     /** The nearest of {@code path} and its parents that exists. A start would create the rest. */

@@ -3,6 +3,7 @@ package io.jangada.cli.doctor;
 
 import io.jangada.server.Preflight;
 import io.jangada.server.StartException;
+import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.AuthConfig;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.FlagValues;
@@ -41,12 +42,14 @@ public final class StartChecks {
     public static Findings run(FlagValues flags, InstantSource clock) {
         try {
             StartChecks checks = new StartChecks(ServerFlags.config(flags), clock);
-            var _ = ServerOptions.of(flags);
+            ServerOptions options = ServerOptions.of(flags);
             var _ = TracingConfig.of(flags);
             if (checks.config.auth().token() instanceof AuthConfig.Jwt jwt) {
                 var _ = JwtTokens.open(jwt, clock);
             }
             checks.flags(flags);
+            options.auditLog().flatMap(AuditConfig::file).flatMap(DiskChecks::auditLog)
+                    .ifPresent(checks.found::add);
             return checks.machine(flags.bool("force-new-cluster"));
         } catch (ConfigException invalid) {
             return new Findings(List.of(invalid(invalid)));
