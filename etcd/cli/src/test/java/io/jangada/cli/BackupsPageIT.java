@@ -8,15 +8,19 @@ import io.jangada.harness.FreePorts;
 import io.jangada.harness.LoggedProcess;
 import io.jangada.harness.Polling;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the shell blocks of docs/server/backups.md in their order, and the first four of undo.md, on free ports. */
 @Tag("thorough")
@@ -29,7 +33,7 @@ class BackupsPageIT {
                 .replace(":12379", ":" + ports.getFirst()).replace(":12380", ":" + ports.getLast());
         Iterator<String> blocks = blocks(page);
         Iterator<String> undo = blocks(Files.readString(Path.of("../../docs/server/undo.md")));
-        Path audit = folder.resolve("audit.log");
+        Path audit = folder.resolve("logs/m1/audit.log");
         try (ServerHere cluster = new ServerHere(folder.resolve("cluster"), "--audit-log=" + audit);
                 LoggedProcess backup = terminal(folder, "backup", cluster);
                 LoggedProcess trial = terminal(folder, "trial", cluster);
@@ -48,6 +52,7 @@ class BackupsPageIT {
 
             String lease = cluster.output("lease", "grant", "600").split(" ", -1)[1];
             cluster.output("put", "/trial/greeting", "again", "--lease=" + lease);
+            cluster.output("put", "/trial/greeting", "kept", "--ignore-lease");
             cluster.output("put", "/trial/other", "unrelated");
             cluster.output("lease", "revoke", lease);
             Polling.until(audit::toString, Polling.PATIENCE,
@@ -55,7 +60,7 @@ class BackupsPageIT {
                             .contains("LeaseRevoke"));
             assertThat(type(shell, undo.next()).exits(0))
                     .containsSubsequence("KV/Put", "KV/DeleteRange", "\"revision\":3", "KV/Txn",
-                            lease)
+                            lease, "\"ignore_lease\":true")
                     .doesNotContain("/trial/other");
             assertThat(type(shell, "lease=" + lease + "\n" + undo.next()).exits(0))
                     .contains("Lease/LeaseRevoke").doesNotContain("LeaseGrant");
@@ -65,6 +70,41 @@ class BackupsPageIT {
                     .exitCode()).isZero();
             assertThat(blocks).isExhausted();
         }
+    }
+
+    /** The log of m1 ends within a line, and m2 has compressed its log. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /города/п1 | /города/п | /города/\\xd0\\xc0
+            /u/john    | /u/       | /u/\\xff
+            /u/\\xff   | /u/b      | /u0
+            /u/z       | /u/a      | \\u0000
+            /u\\u0000z | /u\\u0000 | /u\\u0000\\xff
+            """)
+    void searchFindsARangeWhateverItsBytes(String key, String from, String to,
+            @TempDir Path folder) throws Exception {
+        String line = "{\"ops\":[{\"op\":\"delete\",\"key\":\"%s\",\"range_end\":\"%s\"}]}\n"
+                .formatted(json(from), json(to));
+        Files.writeString(Files.createDirectories(folder.resolve("logs/m1")).resolve("audit.log"),
+                "{\"ops\":[");
+        try (var rotated = new GZIPOutputStream(Files.newOutputStream(Files
+                .createDirectories(folder.resolve("logs/m2")).resolve("audit-1.log.gz")))) {
+            rotated.write(line.getBytes(StandardCharsets.UTF_8));
+        }
+        Iterator<String> undo = blocks(Files.readString(Path.of("../../docs/server/undo.md")));
+        undo.next();
+        undo.next();
+        // A file keeps the key's bytes, whatever the locale.
+        Files.writeString(folder.resolve("search"),
+                undo.next().replace("/trial/greeting", json(key)));
+
+        try (var shell = new LoggedProcess(folder.resolve("shell.log")).directory(folder)) {
+            assertThat(type(shell, ". ./search").exits(0)).contains("\"op\":\"delete\"");
+        }
+    }
+
+    private static String json(String text) {
+        return text.replace("\\x", "\\\\x");
     }
 
     private static Iterator<String> blocks(String page) {

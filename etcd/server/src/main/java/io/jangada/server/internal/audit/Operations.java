@@ -35,7 +35,8 @@ final class Operations {
     }
 
     void put(PutRequest put) {
-        add(Op.PUT, put.getKey(), ByteString.EMPTY).lease(put.getLease());
+        add(Op.PUT, put.getKey(), ByteString.EMPTY).lease(put.getLease())
+                .flag("ignore_lease", put.getIgnoreLease());
     }
 
     /** {@code answer} is the response, if there is one. */
