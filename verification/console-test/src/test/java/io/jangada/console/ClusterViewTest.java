@@ -154,6 +154,33 @@ class ClusterViewTest {
                 }""")).as("the rate after a second, a pause and a restart").isEqualTo("0,null,null");
     }
 
+    @Test
+    void chartsStayShadedWhereAPartitionHidMembers() throws Exception {
+        List<EtcdMember> members = ETCD.cluster().members();
+        Page page = pages.open(members.getFirst().endpoint(), "cluster", 1280, ColorScheme.LIGHT);
+        Locator writes = page.locator(".chart strong").first();
+        assertThat(writes).hasText("0/s");
+
+        ETCD.cluster().partition(members.getFirst());
+        try {
+            assertThat(writes).hasText("0/s (partial)");
+            assertThat(page.locator(".away")).hasCount(2);
+        } finally {
+            ETCD.cluster().heal();
+            ETCD.cluster().awaitReady();
+        }
+
+        assertThat(writes).hasText("0/s");
+        assertThat(page.locator(".omitted")).containsText(members.get(1).name());
+        assertThat(page.locator(".omitted")).containsText(members.get(2).name());
+        page.waitForFunction("""
+                () => [...document.querySelectorAll('.uplot canvas')].map(canvas => {
+                  const row = canvas.getContext('2d').getImageData(0, 40, canvas.width, 1).data;
+                  return row.some((red, at) => at % 4 === 0 && red > row[at + 1] + 60) ? 'shaded' : 'clear';
+                }).join() === 'shaded,shaded,clear,clear'""");
+        screenshot(page, "cluster-healed");
+    }
+
     /* The test kit cannot force a member, so the test edits the member's answer. */
     @Test
     void splitBrainHasABannerWhileTheMemberReportsIt() {

@@ -7,11 +7,12 @@ import {absence} from "./members.js";
 
 /**
  * The cluster between two answers; `at` is in seconds, and the maps are by member ID. A figure without a sample is null.
+ * `omitted` names the members that the sums leave out, because only the others gave a sample.
  * @typedef {{at: number, writes: number | null, reads: number | null, half: number | null, most: number | null,
- *   forces: Map<string, number | null>, memory: Map<string, number>}} Sample
+ *   forces: Map<string, number | null>, memory: Map<string, number>, omitted: string[]}} Sample
  */
 /** @typedef {[name: string, find: (sample: Sample) => number | null | undefined, member?: Seen]} Line */
-/** @typedef {{title: string, format: (value: number) => string, lines: (members: Seen[]) => Line[]}} Chart */
+/** @typedef {{title: string, isSum?: boolean, format: (value: number) => string, lines: (members: Seen[]) => Line[]}} Chart */
 /** @typedef {Chart & {figure: HTMLElement, names: string, values: HTMLElement[], box?: HTMLElement, plot?: uPlot}} Drawn */
 
 const keptSeconds = 600;
@@ -47,13 +48,14 @@ function sampleOf(members, at) {
     at, writes: sum("writeRate"), reads: sum("readRate"), half: quantile(requests, 0.5), most: quantile(requests, 0.99),
     forces: new Map(rows.map(row => [row.id, quantile(row.forces, 0.99)])),
     memory: new Map(rows.map(row => [row.id, row.now.heapBytes])),
+    omitted: rows.length === 0 ? [] : members.filter(one => !rows.some(row => row.id === one.id)).map(one => one.name),
   };
 }
 
 /** @type {Chart[]} */
 const charts = [
-  {title: "Throughput", format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
-  {title: "Write latency", format: time, lines: () => [["p50", one => one.half], ["p99", one => one.most]]},
+  {title: "Throughput", isSum: true, format: perSecond, lines: () => [["writes", one => one.writes], ["reads", one => one.reads]]},
+  {title: "Write latency", isSum: true, format: time, lines: () => [["p50", one => one.half], ["p99", one => one.most]]},
   {title: "WAL fsync latency, p99", format: time, lines: members => members.map(member => [member.name, one => one.forces.get(member.id), member])},
   {title: "Heap usage", format: size, lines: members => members.map(member => [member.name, one => one.memory.get(member.id), member])},
 ];
@@ -67,6 +69,22 @@ function lonePoints({data}, series) {
   const has = (/** @type {number} */ at) => typeof data[series][at] === "number";
   const lone = Array.from(data[0].keys()).filter(at => has(at) && !has(at - 1) && !has(at + 1));
   return lone.length > 0 ? lone : null;
+}
+
+/**
+ * Shades each stretch in which the lines leave out a member.
+ * @param {uPlot} plot
+ * @param {string} ink
+ */
+function shadePartial(plot, ink) {
+  const {ctx, bbox} = plot, bands = new Path2D();
+  const x = (/** @type {number} */ at) => plot.valToPos(samples[Math.max(0, Math.min(at, samples.length - 1))].at, "x", true);
+  samples.forEach((sample, at) => sample.omitted.length > 0 && bands.rect(x(at - 1), bbox.top, x(at + 1) - x(at - 1), bbox.height));
+  ctx.save();
+  ctx.globalAlpha = 0.18;
+  ctx.fillStyle = ink;
+  ctx.fill(bands);
+  ctx.restore();
 }
 
 /**
@@ -132,10 +150,11 @@ export function chartGrid() {
     one.box = h("div", {"aria-hidden": "true"});
     fill(one.figure, h("figcaption", null, h("h3", null, one.title),
       h("p", null, lines.map(([name], place) => h("span", null, sketch(dashes[place % 5], place), ` ${name} `, one.values[place])))), one.box);
-    const quiet = style("ink-quiet"), grid = style("ink-line");
+    const quiet = style("ink-quiet"), grid = style("ink-line"), shade = style("problem");
     const axis = {stroke: quiet, grid: {stroke: grid, width: 1}, ticks: {show: false}, font: "12px system-ui"};
     one.plot = new Plot({
       width: one.box.clientWidth || 300, height: 170, legend: {show: false}, cursor: {show: false},
+      hooks: {drawClear: one.isSum ? [plot => shadePartial(plot, shade)] : []},
       scales: {y: {range: (plot, low, high) => [0, high > 0 ? high * 1.15 : 1]}},
       axes: [{...axis, space: 80, values: (plot, ticks) => ticks.map(tick => clock.format(tick * 1000))},
         {...axis, size: 64, ...(one.format === size ? {incrs: powers} : {}), values: (plot, ticks) => ticks.map(tick => tick === 0 ? "0" : one.format(tick))}],
@@ -152,8 +171,8 @@ export function chartGrid() {
     if (!window.uPlot || !last) {
       return;
     }
-    const silent = members.filter(one => !one.answers).map(one => one.name);
-    say(omitted, silent.length > 0 ? `Throughput and write latency now leave out ${silent.join(", ")}.` : "");
+    const silent = [...new Set(samples.flatMap(sample => sample.omitted))];
+    say(omitted, silent.length > 0 ? `Where they are shaded, throughput and write latency are partial: they leave out ${silent.join(", ")}.` : "");
     for (const one of drawn) {
       const lines = one.lines(members);
       const names = lines.map(line => line[0]).join("\n");
@@ -162,9 +181,9 @@ export function chartGrid() {
         begin(one, lines, window.uPlot);
       }
       lines.forEach(([, find, member], place) => {
-        const value = find(last) ?? null;
+        const value = find(last) ?? null, remark = one.isSum && last.omitted.length > 0 ? " (partial)" : "";
         one.values[place].classList.toggle("problem", member?.answers === false);
-        say(one.values[place], member && !member.answers ? absence(member) : value === null ? "–" : one.format(value));
+        say(one.values[place], member && !member.answers ? absence(member) : value === null ? "–" : one.format(value) + remark);
       });
       one.plot?.setData([samples.map(sample => sample.at), ...lines.map(([, find]) => samples.map(sample => find(sample) ?? null))]);
     }
