@@ -106,12 +106,15 @@ class ClusterViewTest {
         try {
             assertThat(page.locator(".absence")).containsText("unreachable since");
             assertThat(page.locator(".log .chip.main")).hasCount(1);
-            for (int width : List.of(1280, 1120, 900, 390, 1440)) {
+            for (int width : List.of(1280, 1000, 900, 390, 1440)) {
                 page.setViewportSize(width, 800);
                 for (EtcdMember shown : List.of(leader, own)) {
                     Pages.button(page, shown.name()).click();
                     screenshot(page, "flow-" + width + (shown.equals(leader) ? "-down" : ""));
                     Pages.flowIsLegible(page);
+                    if (width >= 1280) {
+                        Pages.needsNoScrolling(page);
+                    }
                 }
             }
         } finally {

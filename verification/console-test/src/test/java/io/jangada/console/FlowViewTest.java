@@ -163,7 +163,7 @@ class FlowViewTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1440, LIGHT", "1440, DARK", "390, LIGHT", "390, DARK"})
+    @CsvSource({"1280, LIGHT", "1440, LIGHT", "1440, DARK", "390, LIGHT", "390, DARK"})
     void aPutPassesAllFlowsAndTheLogsConvergeAfterAnElection(int width, ColorScheme scheme) {
         Page page = open(demo.url() + "#flow", width, scheme);
         String name = width + "-" + scheme.name().toLowerCase(Locale.ROOT);
@@ -210,6 +210,7 @@ class FlowViewTest {
         assertThat(log(page, leader).locator(".entry.committed").last()).hasAttribute("data-term",
                 page.locator(".heading .lead").innerText().replaceAll(".* term |\\..*", ""));
         screenshot(page, "converged-" + name);
+        Pages.flowIsLegible(page);
     }
 
     @ParameterizedTest
@@ -286,7 +287,7 @@ class FlowViewTest {
                           for (let more = true; more; more = !next.disabled, next.click()) {
                             steps.push([picture.querySelector('.lit') && picture.dataset.flow, picture.dataset.member,
                               step.textContent.replace(/^.*?: /, '')].join(' '));
-                            if (innerWidth >= 1440 && document.documentElement.scrollHeight > innerHeight) {
+                            if (innerWidth >= 1280 && document.documentElement.scrollHeight > innerHeight) {
                               throw new Error('the page scrolls at ' + step.textContent);
                             }
                           }
@@ -423,7 +424,7 @@ class FlowViewTest {
     private Page open(String url, int width, ColorScheme scheme) {
         pages.excuse("Failed to load resource: .*503.*"); // Between two members, the demo has none to ask.
         return pages.open(url, new Browser.NewContextOptions().setColorScheme(scheme)
-                .setViewportSize(width, width < 500 ? 844 : 900)
+                .setViewportSize(width, width < 500 ? 844 : width * 10 / 16)
                 .setReducedMotion(ReducedMotion.REDUCE));
     }
 

@@ -7,7 +7,7 @@ import {narrow, wide} from "./plans.js";
 /** @import {Plan} from "./plans.js" */
 
 /** In a narrower window, the text of the wide plan would be too small. flow.css has the same limit. */
-const phone = matchMedia("(max-width: 1119px)");
+const phone = matchMedia("(max-width: 999px)");
 
 /**
  * @param {HTMLElement} element

@@ -12,25 +12,25 @@
 
 /** @type {Plan} */
 export const wide = {
-  name: "wide", width: 1136, height: 596,
+  name: "wide", width: 1000, height: 524,
   boxes: {
-    client: [20, 40, 260, 84], network: [20, 140, 260, 330], machine: [20, 486, 260, 100],
-    raftNode: [316, 0, 300, 596], Propose: [330, 56, 272, 52], receive: [330, 138, 272, 52], Ready: [330, 208, 272, 160],
-    WAL: [330, 394, 128, 114], Storage: [488, 394, 114, 114], Advance: [330, 534, 272, 48],
-    Node: [642, 0, 172, 596], propc: [654, 46, 148, 72], recvc: [654, 128, 148, 72], readyc: [654, 234, 148, 72], advancec: [654, 514, 148, 72],
-    raft: [840, 0, 296, 596], Step: [854, 46, 268, 154],
-    raftLog: [854, 222, 268, 364], append: [868, 264, 240, 40], unstable: [868, 330, 240, 56],
+    client: [16, 32, 246, 70], network: [16, 112, 246, 312], machine: [16, 434, 246, 88],
+    raftNode: [288, 0, 264, 524], Propose: [298, 42, 244, 52], receive: [298, 120, 244, 52], Ready: [298, 184, 244, 146],
+    WAL: [298, 354, 112, 96], Storage: [428, 354, 114, 96], Advance: [298, 470, 244, 46],
+    Node: [566, 0, 166, 524], propc: [575, 34, 148, 72], recvc: [575, 114, 148, 72], readyc: [575, 204, 148, 72], advancec: [575, 444, 148, 72],
+    raft: [746, 0, 254, 524], Step: [756, 34, 234, 142],
+    raftLog: [756, 196, 234, 320], append: [768, 232, 210, 34], unstable: [768, 286, 210, 56],
   },
   arrows: {
-    "client Propose": "280,82 330,82", "Propose propc": "602,82 654,82", "propc Step": "802,82 854,82",
-    "network receive": "280,164 330,164", "receive recvc": "602,164 654,164", "recvc Step": "802,164 854,164",
-    "Step append": "1060,200 1060,264", "append unstable": "1060,304 1060,330",
-    "raft readyc": "840,270 802,270", "readyc Ready": "654,270 602,270", "Ready network": "330,270 280,270",
-    "Ready WAL": "394,368 394,394", "WAL Storage": "458,450 488,450", "Storage Advance": "545,508 545,534",
-    "Ready machine": "330,345 302,345 302,516 280,516", "machine Advance": "280,558 330,558", "machine client": "20,536 3,536 3,82 20,82",
-    "Advance advancec": "602,558 654,558", "advancec raftLog": "802,558 854,558", "raftLog Storage": "854,450 602,450",
+    "client Propose": "262,68 298,68", "Propose propc": "542,68 575,68", "propc Step": "723,68 756,68",
+    "network receive": "262,146 298,146", "receive recvc": "542,146 575,146", "recvc Step": "723,146 756,146",
+    "Step append": "940,176 940,232", "append unstable": "940,266 940,286",
+    "raft readyc": "746,240 723,240", "readyc Ready": "575,240 542,240", "Ready network": "298,240 262,240",
+    "Ready WAL": "354,330 354,354", "WAL Storage": "410,402 428,402", "Storage Advance": "485,450 485,470",
+    "Ready machine": "298,310 278,310 278,456 262,456", "machine Advance": "262,493 298,493", "machine client": "16,478 2,478 2,68 16,68",
+    "Advance advancec": "542,493 575,493", "advancec raftLog": "723,493 756,493", "raftLog Storage": "756,402 542,402",
   },
-  words: [["raft only reads Storage", 728, 438], ["raftNode writes both", 470, 381]],
+  words: [["raft only reads Storage", 649, 390], ["raftNode writes both", 430, 342]],
 };
 
 /** @type {Plan} */
