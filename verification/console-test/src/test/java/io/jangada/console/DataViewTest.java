@@ -299,6 +299,123 @@ class DataViewTest {
     }
 
     @Test
+    void aPrefixDoesNotSelectEscapes() {
+        Page page = open();
+        page.getByLabel("Key prefix").fill("v/C:\\x64\\");
+        button(page, "New key").click();
+        page.getByRole(AriaRole.TEXTBOX, named("Key")).press("End");
+        page.keyboard().insertText("lib");
+        page.getByLabel("New value").fill("D:\\x86\\tools");
+        submit(page, "Create");
+
+        assertThat(keys.get("v/C:\\x64\\lib")).contains("D:\\x86\\tools");
+    }
+
+    @Test
+    void escapesConvertOnlyAnUneditedValue() {
+        keys.put("text", "C:\\x64");
+        keys.put("crlf", "\357\273\277a\r\n");
+        keys.put("binary", "\0");
+        Page page = open();
+        Locator value = page.getByLabel("New value");
+        Locator escapes = page.getByLabel("Escapes");
+
+        openKey(page, "text");
+        escapes.check();
+        assertThat(value).hasValue("C:\\x5cx64");
+        escapes.uncheck();
+        assertThat(value).hasValue("C:\\x64");
+        for (String key : List.of("text", "crlf")) {
+            openKey(page, key);
+            value.fill("a\\x00b\n");
+            escapes.check();
+            submit(page, "Save");
+        }
+        openKey(page, "binary");
+        escapes.click();
+        assertThat(escapes).isChecked();
+        value.fill("D:\\x86");
+        escapes.uncheck();
+        submit(page, "Save");
+
+        assertThat(keys.get("text")).contains("a\0b\n");
+        assertThat(keys.get("crlf")).contains("\357\273\277a\0b\r\n");
+        assertThat(keys.get("binary")).contains("D:\\x86");
+    }
+
+    @Test
+    void aLostSaveIsNoConflictButALaterChangeIs() {
+        keys.put("k", "1");
+        Page page = open();
+        openKey(page, "k");
+        for (String next : List.of("1", "3")) {
+            loseChange(page, "Save", "2");
+            page.getByLabel("New value").fill(next);
+            long revision = keys.put("other", "") + 1;
+            button(page, "Save").click();
+            assertThat(page.locator(".news")).hasText("Saved at revision " + revision + ".");
+            assertThat(keys.get("k")).contains(next);
+        }
+
+        loseChange(page, "Save", "4");
+        keys.put("k", "theirs");
+        page.getByLabel("New value").fill("3");
+        button(page, "Save").click();
+        assertThat(page.getByText("Another client changed the key")).isVisible();
+        assertThat(keys.get("k")).contains("theirs");
+        pages.agree(button(page, "Replace it with mine"));
+        assertThat(page.locator(".conflict > *")).hasCount(0);
+
+        loseChange(page, "Save", "5");
+        pages.agree(button(page, "Delete the key"));
+        assertThat(page.locator(".news")).hasText("The key was deleted.");
+        assertThat(keys.get("k")).isEmpty();
+    }
+
+    @Test
+    void aLostCreateOrDeleteIsNotBlamedOnAnotherClient() {
+        Page page = open();
+        button(page, "New key").click();
+        page.getByRole(AriaRole.TEXTBOX, named("Key")).fill("k");
+        loseChange(page, "Create", "1");
+        page.getByLabel("New value").fill("2");
+        button(page, "Create").click();
+        assertThat(page.getByText("Your earlier attempt has probably created")).isVisible();
+        assertThat(keys.get("k")).contains("1");
+        pages.agree(button(page, "Replace it with mine"));
+        assertThat(page.getByText("Saved at revision")).isVisible();
+
+        page.getByLabel("New value").fill("3");
+        pages.loseResponse(page, "kv/txn");
+        pages.agree(button(page, "Delete the key"));
+        button(page, "Save").click();
+        assertThat(page.getByText("Your earlier attempt has probably deleted")).isVisible();
+        assertThat(keys.get("k")).isEmpty();
+    }
+
+    @Test
+    void theBackgroundCheckIsSilentAndLeavesNoOldNews() {
+        long revision = keys.put("k", "v");
+        Page page = open();
+        assertThat(page.locator(".as-of")).containsText(revision + " or later.");
+        openKey(page, "k");
+        List<Route> held = new ArrayList<>();
+        page.route("**/v3/kv/range", held::add);
+        keys.put("other", "");
+        page.waitForCondition(() -> held.stream()
+                .anyMatch(one -> one.request().postData().contains("\"limit\":1,")));
+        assertThat(page.locator(".opened").textContent()).doesNotContain("Reading");
+        held.forEach(Route::resume);
+        page.unrouteAll();
+
+        keys.deleteAll();
+        assertThat(page.getByText("This key was deleted")).isVisible();
+        keys.put("k", "again");
+        assertThat(page.getByText("This key has changed")).isVisible();
+        assertThat(page.getByText("This key was deleted")).hasCount(0);
+    }
+
+    @Test
     void treeAndSearchReadFewKeysAndSaySo() {
         keys.putAll(IntStream.range(10_000, 40_000).mapToObj(i -> "flat/" + i), "12345");
         keys.putAll(IntStream.range(0, 6).mapToObj(i -> "large/" + i), "x".repeat(400_000));
@@ -435,6 +552,19 @@ class DataViewTest {
 
     private Page open() {
         return pages.open(member, "data", 1280, ColorScheme.LIGHT);
+    }
+
+    /** Stores {@code value} with the button {@code action}, but the page gets no response. */
+    private void loseChange(Page page, String action, String value) {
+        page.getByLabel("New value").fill(value);
+        pages.loseResponse(page, "kv/txn");
+        button(page, action).click();
+        assertThat(page.getByText("may or may not have happened")).isVisible();
+    }
+
+    private static void submit(Page page, String action) {
+        button(page, action).click();
+        assertThat(page.getByText("Saved at revision")).isVisible();
     }
 
     private static void openKey(Page page, String name) {

@@ -81,11 +81,14 @@ export function escaped(bytes) {
  */
 export const oneLine = bytes => escaped(bytes).replace(/[\t\n]/g, escapes);
 
+/** @param {Bytes} bytes */
+const resolved = bytes => bytes.replace(/\\x([0-9a-fA-F]{2})/g, (ignored, hex) => String.fromCharCode(parseInt(hex, 16)));
+
 /**
  * @param {string} text
  * @returns {Bytes}
  */
-export const unescaped = text => utf8(text).replace(/\\x([0-9a-fA-F]{2})/g, (ignored, hex) => String.fromCharCode(parseInt(hex, 16)));
+export const unescaped = text => resolved(utf8(text));
 
 /** @param {string} text */
 export const hasEscapes = text => /\\x[0-9a-fA-F]{2}/.test(text);
@@ -103,6 +106,16 @@ export const requestText = logged => logged.replace(/(?<=:")(?:[^"\\]|\\.)*/g, k
 
 /** @type {Notation} */
 export const withEscapes = {name: "Binary", write: escaped, read: unescaped};
+
+/**
+ * `plain` with \xNN for a byte. It keeps the line ending and the byte order mark.
+ * @param {Notation} plain
+ * @returns {Notation}
+ */
+export const escaping = plain => ({name: plain.name, write: bytes => escaped(utf8(plain.write(bytes))), read: text => resolved(plain.read(text))});
+
+/** @type {Notation} */
+export const asTyped = {name: "Text", write: bytes => textOf(bytes) ?? "", read: utf8};
 
 /**
  * The notation that shows `bytes` as plain text; null if there is none. A text field turns each CR and CRLF into a line feed. So the

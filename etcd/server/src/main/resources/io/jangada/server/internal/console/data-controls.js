@@ -48,8 +48,11 @@ export async function attempt(problem, action) {
   }
 }
 
-/** Runs the reads for one place of the view. `element` shows that the latest one runs, or why it failed, with a button to retry. */
-export function reader() {
+/**
+ * Runs the reads for one place of the view. `element` shows that the latest one runs, or why it failed, with a button to retry.
+ * A silent reader is for reads that the user has not asked for: `element` changes only when a read ends.
+ */
+export function reader({isSilent = false} = {}) {
   const status = h("p", {class: "quiet reading"}), problem = alertLine(), reads = latest();
 
   /**
@@ -59,8 +62,11 @@ export function reader() {
   async function run(read, retry = () => run(read)) {
     const signal = reads.begin();
     say(status, "Reading …");
-    fill(problem);
-    await read(signal).catch(error => signal.aborted || isAbort(error) || report(problem, error, button("Retry", retry, {class: "link retry"})));
+    if (!isSilent) {
+      fill(problem);
+    }
+    await read(signal).then(() => signal.aborted || fill(problem),
+      error => signal.aborted || isAbort(error) || report(problem, error, button("Retry", retry, {class: "link retry"})));
     if (!signal.aborted) {
       fill(status);
     }
@@ -72,7 +78,7 @@ export function reader() {
     fill(problem);
   }
 
-  return {element: h("div", null, status, problem), run, stop, isBusy: () => status.hasChildNodes()};
+  return {element: h("div", null, !isSilent && status, problem), run, stop, isBusy: () => status.hasChildNodes()};
 }
 
 /**

@@ -30,7 +30,9 @@ function download({key, value}) {
  */
 export function keyPanel(rights, changed) {
   const element = h("section", {class: "panel opened", "aria-label": "Key details", hidden: true});
-  const opening = reader(), checking = reader(), outdated = h("p", {class: "problem", role: "status"});
+  const opening = reader(), checking = reader({isSilent: true}), outdated = h("p", {class: "problem", role: "status"});
+  /** Says what is true of the version that the panel shows, until the key changes. */
+  const remark = h("div");
   /** The open key, and the revision of its last change that the page knows of. @type {{key: Bytes, revision: string} | null} */
   let opened = null;
   /** @type {Editor | null} */
@@ -94,9 +96,10 @@ export function keyPanel(rights, changed) {
     } else if (rights.edits) {
       fill(form, h("p", {class: "quiet"}, "You do not have write permission for this key."));
     }
-    present(keyText(key), news && h("p", {class: "news", role: "status"}, news),
-      stored ? [facts([["Modified at revision", stored.revision], ["Created at revision", stored.created], ["Version", stored.version],
-        stored.lease !== "0" && ["Lease", leaseName(stored.lease)]]), valueView(stored.value)] : !news && h("p", null, "This key does not exist."),
+    fill(remark, news ? h("p", {class: "news", role: "status"}, news) : !stored && h("p", null, "This key does not exist."));
+    present(keyText(key), remark,
+      stored && [facts([["Modified at revision", stored.revision], ["Created at revision", stored.created], ["Version", stored.version],
+        stored.lease !== "0" && ["Lease", leaseName(stored.lease)]]), valueView(stored.value)],
       h("div", {class: "buttons"}, button("History", () => fill(past, historyView(key, stored))), stored && button("Download", () => download(stored))),
       past, form);
   }
@@ -129,6 +132,7 @@ export function keyPanel(rights, changed) {
     if (isGone && !isChanged()) {
       show(own.key, null, news);
     } else {
+      fill(remark);
       fill(outdated, news, " ", !isGone && button("Open the new version", () => open(own.key), {class: "link"}));
     }
     if (isGone) {

@@ -59,7 +59,7 @@ export function keysPart(rights) {
     signal.throwIfAborted();
     searching = rows ? null : search(ranges, {wanted: shown.wanted, content: shown.inValues ? "values" : "keys"}, key.open);
     listedRevision = ofStore;
-    fill(asOf, `Read at revision ${number(ofStore)}.`);
+    fill(asOf, `Read at revision ${number(ofStore)} or later.`);
     fill(list, rows ?? searching?.element);
   }
 

@@ -150,10 +150,11 @@ export function write(key, value, seen) {
 
 /**
  * Deletes the key if it is still as `seen`.
- * @param {KeyValue} seen
+ * @param {Bytes} key
+ * @param {KeyValue | null} seen
  */
-export function remove(seen) {
-  return ifUnchanged(seen.key, seen, {request_delete_range: {key: btoa(seen.key)}});
+export function remove(key, seen) {
+  return ifUnchanged(key, seen, {request_delete_range: {key: btoa(key)}});
 }
 
 /**
