@@ -127,12 +127,13 @@ class ClusterViewTest {
     void chartsShowWhatHappenedInOtherViewsAndHaveGapsWithoutSamples() throws Exception {
         URI member = ETCD.cluster().leader().endpoint();
         Page page = pages.open(member, "data", 1280, ColorScheme.LIGHT);
-        page.evaluate("""
-                () => {
-                  const Plot = uPlot, plots = [];
-                  window.uPlot = function (...all) { return plots[plots.push(new Plot(...all)) - 1]; };
-                  window.writes = () => plots[0]?.data[1].map(rate => rate === null ? '-' : rate > 0 ? 'w' : '0').join('') ?? '';
-                }""");
+        page.evaluate(
+                """
+                        () => {
+                          const Plot = uPlot, plots = [];
+                          window.uPlot = function (...all) { return plots[plots.push(new Plot(...all)) - 1]; };
+                          window.writes = () => plots[0]?.data[1].map(rate => rate === null ? '-' : rate > 0 ? 'w' : '0').join('') ?? '';
+                        }""");
         // The test writes between two samples, however long the first poll takes.
         for (int i = 0; i < 3; i++) {
             page.waitForResponse("**/api/cluster", () -> {});
@@ -144,17 +145,19 @@ class ClusterViewTest {
 
         Pages.passAMinute(page);
         page.waitForFunction("() => /w.*0-+0+$/.test(writes())");
-        assertThat(page.evaluate("""
-                async () => {
-                  const {seen} = await import('/console/members.js'), {flows} = await import('/console/figures.js');
-                  const cluster = await (await fetch('/console/api/cluster')).json(), old = cluster.members.find(one => one.self);
-                  const rateAfter = (millis, changes) => {
-                    const figures = {...old.figures, millis: old.figures.millis + millis, ...changes};
-                    const [now, before] = seen(seen([], {members: [old]}), {members: [{...old, figures}]})[0].history;
-                    return String(flows(before, now).writeRate);
-                  };
-                  return [rateAfter(1000), rateAfter(60_000), rateAfter(1000, {times: {}})].join();
-                }""")).as("the rate after a second, a pause and a restart").isEqualTo("0,null,null");
+        assertThat(page.evaluate(
+                """
+                        async () => {
+                          const {seen} = await import('/console/members.js'), {flows} = await import('/console/figures.js');
+                          const cluster = await (await fetch('/console/api/cluster')).json(), old = cluster.members.find(one => one.self);
+                          const rateAfter = (millis, changes) => {
+                            const figures = {...old.figures, millis: old.figures.millis + millis, ...changes};
+                            const [now, before] = seen(seen([], {members: [old]}), {members: [{...old, figures}]})[0].history;
+                            return String(flows(before, now).writeRate);
+                          };
+                          return [rateAfter(1000), rateAfter(60_000), rateAfter(1000, {times: {}})].join();
+                        }"""))
+                .as("the rate after a second, a pause and a restart").isEqualTo("0,null,null");
     }
 
     @Test
@@ -176,11 +179,12 @@ class ClusterViewTest {
         assertThat(writes).hasText("0/s");
         assertThat(page.locator(".omitted")).containsText(members.get(1).name());
         assertThat(page.locator(".omitted")).containsText(members.get(2).name());
-        page.waitForFunction("""
-                () => [...document.querySelectorAll('.uplot canvas')].map(canvas => {
-                  const row = canvas.getContext('2d').getImageData(0, 40, canvas.width, 1).data;
-                  return row.some((red, at) => at % 4 === 0 && red > row[at + 1] + 60) ? 'shaded' : 'clear';
-                }).join() === 'shaded,shaded,clear,clear'""");
+        page.waitForFunction(
+                """
+                        () => [...document.querySelectorAll('.uplot canvas')].map(canvas => {
+                          const row = canvas.getContext('2d').getImageData(0, 40, canvas.width, 1).data;
+                          return row.some((red, at) => at % 4 === 0 && red > row[at + 1] + 60) ? 'shaded' : 'clear';
+                        }).join() === 'shaded,shaded,clear,clear'""");
         screenshot(page, "cluster-healed");
     }
 
