@@ -402,8 +402,8 @@ class DataViewTest {
         List<Route> held = new ArrayList<>();
         page.route("**/v3/kv/range", held::add);
         keys.put("other", "");
-        page.waitForCondition(() -> held.stream()
-                .anyMatch(one -> one.request().postData().contains("\"limit\":1,")));
+        page.waitForCondition(() -> held.stream().map(one -> one.request().postData())
+                .anyMatch(body -> body != null && body.contains("\"limit\":1,")));
         assertThat(page.locator(".opened").textContent()).doesNotContain("Reading");
         held.forEach(Route::resume);
         page.unrouteAll();
