@@ -14,6 +14,7 @@ import io.jangada.server.internal.time.TimerGrid;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,6 +38,10 @@ public final class Checkup {
     private static final int IDLE_REPORTS_PER_READING = 5;
     /** How long a report waits for the reading. */
     static final Duration PATIENCE = Duration.ofMillis(500);
+
+    /** While a console is open, the trials get no older than this: the interval, a round, and the time until the next report. */
+    private static final Duration SHOWN_TRIAL_AGE_MAX = PeerTrials.RECENT.plus(PeerTrials.PATIENCE)
+            .plusSeconds(3);
 
     /** Takes the {@linkplain #latest latest report} again and again. */
     public enum Reader {
@@ -69,6 +74,8 @@ public final class Checkup {
     private @Nullable CompletableFuture<Facts> coming;
     /** Written by the server loop, read by any thread. */
     private volatile Supplier<Report> latest;
+    /** Written by the server loop after {@link #latest}, and read by any thread before it. */
+    private volatile boolean hasRecentTrials = true;
 
     /**
      * @param reading may block
@@ -150,6 +157,13 @@ public final class Checkup {
         return latest.get();
     }
 
+    /** The {@link #latest} report for the console; empty if it has no finding, but rests on old trials. */
+    public Optional<Report> latestToShow() {
+        boolean isRecent = hasRecentTrials;
+        return Optional.of(latest(Reader.CONSOLE))
+                .filter(report -> isRecent || !report.findings().isEmpty());
+    }
+
     /** A new report, after the end of a recent round of trials. The server loop completes it. */
     public CompletableFuture<Report> fresh() {
         return afterRoundWithin(PeerTrials.RECENT);
@@ -220,6 +234,7 @@ public final class Checkup {
     private Facts observe() {
         Facts facts = observing.apply(stored);
         latest = facts::judge;
+        hasRecentTrials = trials.isKnownWithin(SHOWN_TRIAL_AGE_MAX);
         return facts;
     }
 }

@@ -95,6 +95,8 @@ final class PeerTrials {
     /** The last round that has begun. At first, the member's own connections stand for one. */
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private long lastNanos;
+    /** When the last round that has ended began. */
+    private long endedNanos;
 
     PeerTrials(EventLoop loop, Clock clock, Links links) {
         this.loop = loop;
@@ -102,6 +104,7 @@ final class PeerTrials {
         this.links = links;
         setup = links.setup();
         lastNanos = clock.nanos();
+        endedNanos = lastNanos;
     }
 
     /** Begins a round if one is due. Called once a second. */
@@ -119,6 +122,11 @@ final class PeerTrials {
     /** The end of a round that has begun less than {@code age} ago, or else of the next one. */
     CompletableFuture<Void> roundWithin(Duration age) {
         return coming == null && clock.nanos() - lastNanos < age.toNanos() ? last : nextRound();
+    }
+
+    /** Whether {@link #failure} knows each open link as of less than {@code age} ago. */
+    boolean isKnownWithin(Duration age) {
+        return clock.nanos() - endedNanos < age.toNanos() || links.open().isEmpty();
     }
 
     /** Why the last trial beside {@code link} has failed; empty if it has not. */
@@ -147,7 +155,8 @@ final class PeerTrials {
         }
         coming = null;
         last = round;
-        lastNanos = clock.nanos();
+        long begunNanos = clock.nanos();
+        lastNanos = begunNanos;
         isPausing = true;
         loop.schedule(() -> {
             isPausing = false;
@@ -162,7 +171,10 @@ final class PeerTrials {
                                 ? underWay.get(link)
                                 : tryTwice(link))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> round.complete(null));
+                .thenRun(() -> {
+                    endedNanos = begunNanos;
+                    round.complete(null);
+                });
     }
 
     /* One failure may be chance, such as a pause of either process. */

@@ -1,6 +1,7 @@
 // Copyright The Jangada Authors. SPDX-License-Identifier: Apache-2.0
 package io.jangada.server.internal.lifecycle;
 
+import com.google.gson.JsonObject;
 import io.jangada.network.HostPort;
 import io.jangada.raftnode.Answerer;
 import io.jangada.raftnode.EventLoop;
@@ -16,6 +17,7 @@ import io.jangada.server.internal.health.Checkup;
 import io.jangada.server.internal.health.FormerPeers;
 import io.jangada.server.internal.health.MemberView;
 import io.jangada.server.internal.health.RecentClients;
+import io.jangada.server.internal.health.Report;
 import io.jangada.server.internal.health.ReportService;
 import io.jangada.server.internal.health.StandbyFacts;
 import io.jangada.server.internal.leader.LeaderCalls;
@@ -77,7 +79,8 @@ record ServiceWiring(SharedParts shared, OpenPorts ports, StartedGroup group) {
                 shared.platform().wallClock().instant()));
         shared.metrics().attachLoad(shared.scheduler()::load);
         ports.console().showClients(reports::topJson);
-        ports.console().showHealth(() -> checkup.latest(Checkup.Reader.CONSOLE).json());
+        ports.console().showHealth(
+                () -> checkup.latestToShow().map(Report::json).orElseGet(JsonObject::new));
         ports.site().showFindings(reports::forAnyone);
         ports.site().showView(() -> MemberView.of(group.member().config().name(),
                 group.data().identity().clusterId(), group.data().origin(), group.member().status())

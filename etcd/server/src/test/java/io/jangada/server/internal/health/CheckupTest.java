@@ -117,6 +117,28 @@ class CheckupTest {
     }
 
     @Test
+    void consoleGetsNoVerdictFromOldTrials() {
+        checkup.tick(0, () -> {});
+        run(Duration.ofMinutes(1));
+        assertThat(checkup.latestToShow()).isEmpty();
+
+        run(Duration.ofSeconds(1)); // The next report has the new trials.
+        for (int second = 0; second < 30; second++) {
+            run(Duration.ofSeconds(1));
+            assertThat(checkup.latestToShow()).isPresent();
+        }
+    }
+
+    @Test
+    void consoleGetsFindingsHoweverOldTheTrialsAre() {
+        checkup.tick(0, () -> {});
+        fillQuota();
+        run(Duration.ofMinutes(1));
+
+        assertThat(checkup.latestToShow()).isPresent();
+    }
+
+    @Test
     void freshReportWaitsForNewTrialsIfTheLastAreOld() {
         loops.runFor(Duration.ofSeconds(10));
         CompletableFuture<Report> report = checkup.fresh();
