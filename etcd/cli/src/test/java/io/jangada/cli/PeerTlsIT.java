@@ -332,13 +332,20 @@ class PeerTlsIT {
         void awaitWrites() {
             long wanted = count + 10;
             Cluster.await("ten more writes", 120, () -> count >= wanted || ended.isDone());
-            ended.getNow(null);
+            requireNoFailure();
         }
 
         @Override
         public void close() {
             isOver = true;
-            ended.join();
+            Cluster.await("the last write", 120, ended::isDone);
+            requireNoFailure();
+        }
+
+        private void requireNoFailure() {
+            if (ended.isCompletedExceptionally()) {
+                throw new AssertionError("a write through " + through.urls.name() + " failed:\n" + logs(), ended.exceptionNow());
+            }
         }
     }
 }
