@@ -344,7 +344,9 @@ class PeerTlsIT {
 
         private void requireNoFailure() {
             if (ended.isCompletedExceptionally()) {
-                throw new AssertionError("a write through " + through.urls.name() + " failed:\n" + logs(), ended.exceptionNow());
+                throw new AssertionError(
+                        "a write through " + through.urls.name() + " failed:\n" + logs(),
+                        ended.exceptionNow());
             }
         }
     }
