@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All that belongs to one call besides its messages. The transport creates it, the front door adds the permit, the timing, the gate and
- * the audit, and the services pass it on as an argument. Any thread may use it. The permit changes with each request of a
- * stream.
+ * the audit, and the services pass it on as an argument. Any thread may use it. A stream's permit changes with each request.
  *
  * @param lifetime is cancelled when the call is over: answered, cancelled, or past its deadline
  * @param ticket asks the scheduler for the call's turns
